@@ -1,4 +1,6 @@
-/** Stand-ins for the official images of PostgreSQL, Redis, Valkey and Kafka. */
+/**
+ * Runs a locally installed PostgreSQL, Redis, Valkey or Kafka in place of the official container images.
+ */
 module io.swarm4j.images {
   requires io.swarm4j.programs;
   requires org.slf4j;

@@ -12,9 +12,11 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * An agent's connection to a manager that obeys the rules, as TCP would: messages keep their order,
- * and wait for the handshake, and while their direction is cut. Thread-safe; its state belongs to a
- * loop.
+ * A connection from an agent to a manager that is subject to injected network faults. It behaves
+ * like TCP: messages keep their order, and they are queued until a handshake is possible and while
+ * their direction is blocked.
+ *
+ * <p>Thread-safe. The connection's state is accessed only on the fault injection loop.
  */
 final class AgentLink implements Managers.Link {
   private final Rules rules;
@@ -44,7 +46,8 @@ final class AgentLink implements Managers.Link {
     this.onBreak = onBreak;
     this.watcher =
         () -> {
-          boolean reset = rules.resets(node, manager); // it may be over before the loop looks
+          // Check for a reset right now, because the fault may have ended before the loop runs.
+          boolean reset = rules.resets(node, manager);
           loop.execute(() -> rulesChanged(reset));
         };
     this.link =
@@ -52,7 +55,12 @@ final class AgentLink implements Managers.Link {
             message -> down.send(() -> receiver.accept(message)), () -> down.send(onBreak));
   }
 
-  /** Connects as {@link Managers#connect} does. */
+  /**
+   * Connects a node to a manager through {@link Managers#connect}, and applies the injected faults
+   * to the connection.
+   *
+   * @throws UnavailableException if an active fault resets connections between the two nodes
+   */
   static AgentLink open(
       Rules rules,
       Loop loop,
@@ -98,12 +106,12 @@ final class AgentLink implements Managers.Link {
           if (established) {
             up.send(this::end);
           } else if (!over) {
-            end(); // the manager has never heard of it
+            end(); // No handshake has succeeded, so the manager need not be notified of the close.
           }
         });
   }
 
-  /** One direction. */
+  /** One direction of the connection, with the messages that wait to be delivered. */
   private final class Line {
     private final Peer from;
     private final Peer to;

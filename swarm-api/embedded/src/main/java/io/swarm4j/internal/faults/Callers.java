@@ -7,14 +7,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** On whose behalf relays call their destinations, by the socket they use. Thread-safe. */
+/**
+ * Maps the local address of each relay's outgoing socket to the route that the socket serves. This
+ * identifies the task behind a relayed connection or datagram. Thread-safe.
+ */
 final class Callers {
   private final Map<InetSocketAddress, Caller> bySocket = new ConcurrentHashMap<>();
 
   /**
-   * A relay's socket.
+   * The origin of a relay's outgoing socket.
    *
-   * @param balanced hears, on the relay loop, which task the balancer has chosen
+   * @param balanced is called on the relay loop with the backend task that the load balancer has
+   *     chosen
    */
   record Caller(Route route, Consumer<Peer> balanced) {}
 
@@ -26,7 +30,10 @@ final class Callers {
     bySocket.remove(socket);
   }
 
-  /** The task that a port of 127.0.0.1 stands for; null if it stands for none. */
+  /**
+   * Returns the address of the task for which a relay uses the given port of 127.0.0.1, or null if
+   * there is no such task.
+   */
   @Nullable Ip taskAt(int machinePort) {
     Caller caller = at(new InetSocketAddress(RelayPort.ANY.getAddress(), machinePort));
     return caller == null ? null : caller.route().caller();

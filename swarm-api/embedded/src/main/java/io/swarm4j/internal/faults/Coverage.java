@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the tasks whose traffic would pass a fault unaffected. Thread-safe. */
+/**
+ * Finds tasks whose traffic would escape an injected network fault because it does not pass through
+ * a relay. This lets the fault be rejected instead of being applied only in part. Thread-safe.
+ */
 final class Coverage {
   private final Supplier<View> views;
   private final LocalTasks tasks;
@@ -37,12 +40,19 @@ final class Coverage {
     serversOnly.add(service);
   }
 
-  /** Why rules miss some task; empty if they reach all. */
+  /**
+   * Returns the reason why the traffic of some live task would escape the given fault rules, or an
+   * empty optional if the rules reach all tasks.
+   */
   Optional<String> gap(List<Rule> rules) {
     return tasks.live().stream().flatMap(task -> gap(rules, task).stream()).findFirst();
   }
 
-  /** Why rules miss this task. One that has not started had no occasion to ask for relays. */
+  /**
+   * Returns the reason why the task's traffic would escape the given fault rules, or an empty
+   * optional if the rules reach it. A task that has not started is not checked, because it has had
+   * no chance to request relays.
+   */
   Optional<String> gap(List<Rule> rules, LocalTask task) {
     View view = views.get();
     Task known = view.task(task.id());
@@ -70,7 +80,11 @@ final class Coverage {
     return Stream.concat(peers(), nodes(view)).anyMatch(other -> apply(rules, task, other));
   }
 
-  /** A peer that a task can call unaffected. Tasks of one service may learn of each other. */
+  /**
+   * Returns a peer that the rules should affect but that the task can call without passing through
+   * a relay. The other tasks of the same service are always candidates, because replicas may learn
+   * each other's addresses.
+   */
   private Optional<Peer> missed(
       List<Rule> rules, Peer task, Set<InetSocketAddress> destinations, View view) {
     List<Peer> missed = new ArrayList<>(peersOf(task.service()).toList());
@@ -81,7 +95,8 @@ final class Coverage {
       }
       for (Service service : view.services()) {
         if (called == null && isBalancedAt(service, destination)) {
-          // The balancer has relays of its own, but takes the caller for a node.
+          // Traffic through the load balancer does pass through relays, but they see this caller as
+          // a node. It escapes only those rules that treat the task differently from a node.
           peersOf(service.qualifiedName())
               .filter(backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))
               .forEach(missed::add);
@@ -98,7 +113,10 @@ final class Coverage {
             .anyMatch(port -> port.published() != 0 && port.published() == destination.getPort());
   }
 
-  /** Whether all that rules do between a task and a backend, they also do for a node. */
+  /**
+   * Returns whether every rule that applies between {@code task} and {@code backend} also applies,
+   * in the same direction, between {@code node} and {@code backend}.
+   */
   private static boolean agree(List<Rule> rules, Peer task, Peer node, Peer backend) {
     return rules.stream()
         .allMatch(

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP port of 127.0.0.1 whose datagrams are relayed, with a socket for each sender to which the
- * replies come. What meets a partition is lost. Relay loop only.
+ * Relays the UDP datagrams that arrive at a port of 127.0.0.1, subject to injected faults. Each
+ * sender gets its own outgoing socket, which also receives the replies. Datagrams that would cross
+ * a partition are dropped. Must be used only on the relay loop.
  */
 final class DatagramRelay implements RelayLoop.Relay {
   private static final Duration IDLE = Duration.ofSeconds(60);
@@ -41,7 +42,11 @@ final class DatagramRelay implements RelayLoop.Relay {
     this.address = (InetSocketAddress) port.getLocalAddress();
   }
 
-  /** Opens a port; {@code routes} tells where it leads at the moment. */
+  /**
+   * Opens a relay on a free port and registers it with the loop.
+   *
+   * @param routes supplies the current destination of the relay
+   */
   static DatagramRelay open(RelayLoop loop, Rules rules, Callers callers, Supplier<Route> routes)
       throws IOException {
     DatagramRelay relay = new DatagramRelay(loop, rules, callers, routes);
@@ -104,7 +109,7 @@ final class DatagramRelay implements RelayLoop.Relay {
     Closeables.quietly(port);
   }
 
-  /** The datagrams of one sender, and the replies. */
+  /** The datagrams from one sender to the destination, and the replies to that sender. */
   private final class Flow implements RelayLoop.Relay {
     private final SocketAddress sender;
     private final Route route;
@@ -151,7 +156,8 @@ final class DatagramRelay implements RelayLoop.Relay {
       }
       ByteBuffer datagram;
       while ((datagram = direction.due(from, to, route.kind() != Route.Kind.VIRTUAL)) != null) {
-        via.send(datagram, receiver); // what does not fit into the send buffer is lost
+        // A datagram that does not fit into the send buffer is dropped.
+        via.send(datagram, receiver);
         direction.delivered();
       }
     }

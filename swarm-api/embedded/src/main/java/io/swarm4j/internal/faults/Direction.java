@@ -7,15 +7,28 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is under way in one direction, and when the rules let it arrive. Relay loop only. */
+/**
+ * Buffers the data that travels in one direction through a relay, and decides when the injected
+ * partitions, latency and bandwidth limits allow it to be delivered. Must be used only on the relay
+ * loop.
+ */
 final class Direction {
-  /** From so many bytes on, a stream's sender has to wait, and datagrams are lost. */
+  /**
+   * The buffer's capacity in bytes. While the buffer is full, a TCP sender has to wait and
+   * datagrams are dropped.
+   */
   private static final int CAPACITY = 1 << 20;
 
-  /** What a chunk is counted as beyond its bytes, so that tiny ones are bounded, too. */
+  /**
+   * The number of bytes that each chunk counts in addition to its data, so that the number of tiny
+   * chunks is limited too.
+   */
   private static final int OVERHEAD = 64;
 
-  /** A limited line serves its streams in slices of this fraction of a second. */
+  /**
+   * Under a bandwidth limit, a stream sends at most this fraction of one second's budget at a time,
+   * so that streams share the bandwidth.
+   */
   private static final int SLICES_PER_SECOND = 20;
 
   private final RelayLoop loop;
@@ -27,13 +40,18 @@ final class Direction {
 
   private record Chunk(ByteBuffer data, Instant sent) {}
 
-  /** The first chunk may be delivered up to {@code end} from a time on. */
+  /**
+   * A bandwidth reservation that allows the first chunk to be delivered up to the offset {@code
+   * end} from the time {@code at} on.
+   *
+   * @param lines the bandwidth rules under which the reservation was made
+   */
   private record Booking(List<Rule> lines, int end, Instant at) {}
 
   /**
-   * An empty direction.
+   * Creates an empty buffer.
    *
-   * @param divisible whether it carries a stream, not datagrams
+   * @param divisible true for a TCP stream, whose chunks may be split, and false for datagrams
    */
   Direction(RelayLoop loop, Rules rules, boolean divisible) {
     this.loop = loop;
@@ -51,9 +69,10 @@ final class Direction {
   }
 
   /**
-   * What may be delivered now, to be followed by {@link #delivered}; null if nothing.
+   * Returns the data that may be delivered now, or null if there is none. The caller must call
+   * {@link #delivered} after it has written all of the returned data.
    *
-   * @param shaped whether latency and bandwidth apply
+   * @param shaped whether to apply latency and bandwidth limits
    */
   @Nullable ByteBuffer due(Peer from, Peer to, boolean shaped) {
     Chunk first = chunks.peek();
@@ -92,7 +111,7 @@ final class Direction {
     return new Booking(lines, data.position() + size, at);
   }
 
-  /** All that was {@link #due} has been delivered. */
+  /** Records that all data from the last call of {@link #due} has been delivered. */
   void delivered() {
     booking = null;
     ByteBuffer data = chunks.element().data();

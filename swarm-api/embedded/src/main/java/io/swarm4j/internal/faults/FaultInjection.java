@@ -17,7 +17,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The parts that a swarm with faults is assembled from. Thread-safe. */
+/**
+ * Creates and owns the components that inject faults into an embedded swarm. The swarm passes its
+ * manager logs, agent connections, runtimes and task traffic through the wrappers that this class
+ * provides.
+ *
+ * <p>All wrappers consult one shared table of {@link Rules}, which {@link FaultsApi} modifies. Each
+ * instance has two threads: a {@link RelayLoop} moves the traffic of tasks, and an event loop
+ * delays the messages of agents and managers.
+ *
+ * <p>Faults are applied in user space, so they need no privileges. In return, they affect only
+ * traffic that passes through a relay, and cannot lose or reorder single TCP packets. Thread-safe.
+ */
 public final class FaultInjection implements AutoCloseable {
   private final Rules rules = new Rules();
   private final LocalTasks tasks = new LocalTasks();
@@ -29,9 +40,10 @@ public final class FaultInjection implements AutoCloseable {
   private volatile @Nullable TaskRelays relays;
 
   /**
-   * Starts its threads; no fault is in force.
+   * Creates the components and starts their threads. Initially, no fault is active.
    *
-   * @param managers the host names of those that share the log
+   * @param swarm the name of the swarm, which is used in thread names
+   * @param managers the host names of the managers
    */
   public FaultInjection(
       String swarm, Time time, List<String> managers, Supplier<View> views, NodePower power) {
@@ -48,7 +60,10 @@ public final class FaultInjection implements AutoCloseable {
     rules.watch(this::enforce);
   }
 
-  /** Returns when all relays have acted on the rules, even to a thread that is interrupted. */
+  /**
+   * Makes all relays apply the current rules, and waits until they have done so. The wait cannot be
+   * interrupted.
+   */
   private void enforce() {
     relayLoop
         .submit(
@@ -60,29 +75,39 @@ public final class FaultInjection implements AutoCloseable {
         .join();
   }
 
-  /** What users see. */
+  /** Returns the public API through which users inject faults. */
   public Faults api() {
     return api;
   }
 
-  /** The managers' logs, where nothing is kept on disk. */
+  /**
+   * Returns an in-memory log for each manager, for a swarm without a data directory. The logs
+   * simulate consensus under the injected faults.
+   */
   public List<? extends Log> logsInMemory() {
     return QuorumLogs.of(rules, loop, managers);
   }
 
-  /** The log on disk of the only manager. */
+  /**
+   * Wraps the on-disk log of a swarm's only manager, so that the manager loses leadership while a
+   * fault has stopped or frozen it.
+   */
   public Log soleLog(Log log) {
     return new SoleLog(log, rules, managers.get(0));
   }
 
-  /** Whether one manager's call reaches another; blocks for the latency of call and answer. */
+  /**
+   * Blocks for the injected round-trip latency between two managers, and then returns whether a
+   * call from {@code from} to {@code to} gets through. The wait ends early if the faults change.
+   */
   public boolean carries(String from, String to) {
     Duration roundTrip = rules.roundTrip(from, to);
     if (roundTrip.isZero()) {
       return rules.talk(from, to);
     }
     CountDownLatch over = new CountDownLatch(1);
-    Runnable early = over::countDown; // the latency may have ended
+    // Stop waiting when the rules change, because the latency fault may have ended.
+    Runnable early = over::countDown;
     rules.watch(early);
     loop.schedule(roundTrip, early);
     try {
@@ -96,36 +121,51 @@ public final class FaultInjection implements AutoCloseable {
     }
   }
 
-  /** Whether a manager is up and reaches a majority; if not, it may still believe that it leads. */
+  /**
+   * Returns whether the manager is running and can reach a majority of the managers. A manager that
+   * cannot may still consider itself the leader.
+   */
   public boolean hasQuorum(String manager) {
     return rules.hasQuorum(manager, managers);
   }
 
-  /** Whether a node gets answers from a manager. */
+  /** Returns whether the injected faults allow the node and the manager to exchange messages. */
   public boolean reaches(String node, String manager) {
     return rules.talk(node, manager);
   }
 
-  /** A node's way to a manager. */
+  /**
+   * Wraps a node's connector to a manager, so that its connections are subject to the injected
+   * faults.
+   */
   public Managers link(String node, String manager, Managers direct) {
     return (receiver, closed) ->
         AgentLink.open(rules, loop, node, manager, direct, receiver, closed);
   }
 
-  /** A node's runtime, as its agent has to use it. */
+  /**
+   * Wraps a node's runtime, so that faults can find its tasks. The node's agent must use the
+   * returned runtime instead of the original.
+   */
   public Runtime observe(String node, Runtime runtime) {
     return new ObservedRuntime(node, runtime, tasks);
   }
 
-  /** Ends an agent by {@code halt}; the tasks of its {@linkplain #observe runtime} continue. */
+  /**
+   * Simulates the crash of an agent by running {@code halt} while the node's tasks keep running.
+   *
+   * @param observed a runtime that {@link #observe} has returned
+   */
   public void killAgent(Runtime observed, Runnable halt) {
     ((ObservedRuntime) observed).outlive(halt);
   }
 
   /**
-   * Relays the traffic of a data plane in user space from now on.
+   * Enables relaying for the traffic of the user-space data plane, and returns the relays that its
+   * load balancer must use.
    *
-   * @param ports where ports are if all share one address
+   * @param ports the port mapping if all tasks share 127.0.0.1, or null if each task has its own
+   *     address
    */
   public BackendRelays relay(@Nullable PortMap ports) {
     TaskRelays started = new TaskRelays(relayLoop, new Routes(views, tasks, rules, ports));
@@ -133,13 +173,19 @@ public final class FaultInjection implements AutoCloseable {
     return started;
   }
 
-  /** The names that tasks get, which lead their runtimes to the relays. */
+  /**
+   * Wraps the name resolver of the tasks, so that their runtimes can obtain relays from it. Returns
+   * the resolver unchanged if {@link #relay} has not been called.
+   */
   public NameResolver names(NameResolver names) {
     TaskRelays present = relays;
     return present == null ? names : present.behind(names);
   }
 
-  /** Lets frozen tasks run again, so that they can stop gracefully, and takes no more faults. */
+  /**
+   * Resumes frozen tasks so that they can stop gracefully, ends the network faults, and rejects
+   * further faults. The swarm calls this before it stops its tasks.
+   */
   public void prepareToClose() {
     api.close();
   }

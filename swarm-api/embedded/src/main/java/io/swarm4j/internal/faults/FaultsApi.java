@@ -24,7 +24,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns faults into rules, signals and stopped nodes, one call at a time. */
+/**
+ * Implements {@link Faults} by adding {@link Rules}, sending signals to tasks, and stopping and
+ * starting nodes.
+ *
+ * <p>This class owns the list of active faults and the timeline of fault events. Its methods run on
+ * the caller's thread, and a lock serializes them. Each fault is in effect when its method returns.
+ * Methods that kill a task or restart a node also wait until the managers have noticed.
+ *
+ * <p>A network fault that some task's traffic would escape is rejected rather than applied in part
+ * (see {@link Coverage}). The price is that a test with native programs may have to declare them
+ * with {@link #serverOnly}.
+ */
 final class FaultsApi implements Faults {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);
   private static final Duration MAX_LATENCY = Duration.ofHours(1);
@@ -87,7 +98,10 @@ final class FaultsApi implements Faults {
         from.test(source) && to.test(target) && (source.isTask() || !source.equals(target));
   }
 
-  /** A rule for each direction, of which only one applies to peers that are on both sides. */
+  /**
+   * Returns one rule for each direction between two groups of peers. If a pair of peers matches
+   * both directions, only the first rule applies, so that the effect is not counted twice.
+   */
   private static List<Rule> bothWays(
       Predicate<Peer> one, Predicate<Peer> other, Effect effect, long amount) {
     BiPredicate<Peer, Peer> there = direction(one, other);
@@ -159,7 +173,11 @@ final class FaultsApi implements Faults {
     return new InForce(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen)).begun();
   }
 
-  /** The tasks of a side that have started; a node may have none. */
+  /**
+   * Returns the started tasks of the given node, service or slot.
+   *
+   * @throws ConflictException if a service or slot has no started task; a node may have none
+   */
   private List<LocalTask> started(Side side, String fault) {
     View view = views.get();
     List<LocalTask> found = new ArrayList<>();
@@ -176,7 +194,11 @@ final class FaultsApi implements Faults {
     return found;
   }
 
-  /** Silences a node's agent and manager. Its balancer is part of the data plane, and continues. */
+  /**
+   * Returns a rule that blocks the traffic of the node's agent and manager. Traffic from or to
+   * tasks is not affected, because the node's load balancer belongs to the data plane and keeps
+   * running.
+   */
   private static Rule withoutAgent(Side node) {
     return Rule.silence(
         (from, to) -> !from.isTask() && !to.isTask() && (node.test(from) || node.test(to)));
@@ -205,7 +227,10 @@ final class FaultsApi implements Faults {
     return stopNode("power-off of " + side, side, dark, power::powerOff);
   }
 
-  /** The silence comes first, so that no peer learns of the end. */
+  /**
+   * Stops a node and returns the active fault. The node's traffic is blocked first, so that its
+   * peers see silence, as after a crash, instead of closed connections.
+   */
   private Active stopNode(String text, Side node, Rule silence, Predicate<String> stop) {
     List<Rule> added = List.of(silence);
     rules.add(added);
@@ -292,7 +317,10 @@ final class FaultsApi implements Faults {
     }
   }
 
-  /** Ends the faults that would delay the end of tasks; nodes that are off stay off. */
+  /**
+   * Ends the network and freeze faults, which would delay stopping the tasks, and rejects further
+   * faults. Nodes that were killed or powered off stay down.
+   */
   synchronized void close() {
     closed = true;
     for (InForce fault : inForce) {
@@ -318,9 +346,10 @@ final class FaultsApi implements Faults {
     private volatile @Nullable String missed;
 
     /**
-     * A fault whose rules are in force.
+     * Creates the handle of a fault whose rules have already been added.
      *
-     * @param stopped the node that starts again at its end
+     * @param stopped the node to restart when the fault ends, or null if the fault did not stop a
+     *     node
      */
     InForce(String text, List<Rule> added, Target target, @Nullable Side stopped, Runnable undo) {
       this.text = text;

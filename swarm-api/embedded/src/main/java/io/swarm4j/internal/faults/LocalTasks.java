@@ -17,13 +17,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks that the nodes have, whatever the managers know of them, and whether faults reach their
- * traffic. Thread-safe.
+ * Tracks the tasks that actually exist on the nodes, independently of the managers' state, and
+ * whether each task's traffic passes through the fault injection relays. Thread-safe.
  */
 final class LocalTasks {
   private final Map<TaskId, LocalTask> live = new ConcurrentHashMap<>();
 
-  /** The last holder of each address: peers still call a task that was lost with its node. */
+  /**
+   * The task that last had each address. Entries outlive their tasks, because peers keep calling a
+   * task that was lost with its node.
+   */
   private final Map<Ip, LocalTask> byAddress = new ConcurrentHashMap<>();
 
   private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
@@ -53,7 +56,10 @@ final class LocalTasks {
     }
   }
 
-  /** Tells {@code listener} of each task that has ended, before the task is forgotten. */
+  /**
+   * Registers a listener that is called for each task that exits, before the task is removed from
+   * this registry.
+   */
   void onEnd(Consumer<LocalTask> listener) {
     onEnd.add(listener);
   }
@@ -66,7 +72,7 @@ final class LocalTasks {
     return byAddress.get(address);
   }
 
-  /** Those that have not ended, by name. */
+  /** Returns the tasks that have not exited, sorted by name. */
   List<LocalTask> live() {
     return live.values().stream().sorted(Comparator.comparing(task -> task.peer().slot())).toList();
   }
@@ -79,7 +85,10 @@ final class LocalTasks {
     destinations.put(id, known);
   }
 
-  /** Where a task's connections go without a relay; null if they can go anywhere. Blocks. */
+  /**
+   * Returns the addresses to which the task may connect without a relay, or null if it may connect
+   * to any address. This method may block.
+   */
   @Nullable Set<InetSocketAddress> destinations(LocalTask task) {
     Supplier<Set<InetSocketAddress>> known = destinations.get(task.id());
     return known == null ? null : known.get();
@@ -93,7 +102,10 @@ final class LocalTasks {
     resolving.add(id);
   }
 
-  /** Why the connections that a task opens pass no relay, with the remedy; null if they do. */
+  /**
+   * Returns the reason why the task's outgoing connections bypass the relays, including a remedy,
+   * or null if they pass through the relays.
+   */
   @Nullable String bypass(LocalTask task) {
     String serverOnly =
         "if it opens no connections, say so with serverOnly(\"" + task.peer().service() + "\")";

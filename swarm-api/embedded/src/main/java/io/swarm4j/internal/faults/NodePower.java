@@ -4,21 +4,30 @@ import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Stops and starts the nodes of a swarm, by host name, without asking a manager. */
+/**
+ * Stops and starts the nodes of an embedded swarm for fault injection, without involving a manager.
+ * Nodes are identified by host name.
+ */
 public interface NodePower {
 
-  /** Ends a node's agent and tasks; returns whether it was on. */
+  /** Stops the node's agent and all of its tasks, and returns whether the node was powered on. */
   boolean powerOff(String node);
 
-  /** Ends a node's agent; returns whether it ran. */
+  /** Stops the node's agent but not its tasks, and returns whether the agent was running. */
   boolean killAgent(String node);
 
-  /** Starts what has been ended of a node, with its former identity and address. */
+  /**
+   * Restarts a node that was powered off or whose agent was killed. The node keeps its identity and
+   * address.
+   */
   void powerOn(String node);
 
-  /** Whether a node's agent runs. */
+  /** Returns whether the node's agent is running. */
   boolean hasAgent(String node);
 
-  /** Waits for a condition on the committed state; returns whether it held in time. */
+  /**
+   * Waits until the committed cluster state satisfies the condition, and returns false if the time
+   * limit expires first.
+   */
   boolean await(Predicate<View> condition, Duration limit);
 }

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A runtime whose tasks faults can find, and which can outlive its agent. Thread-safe. */
+/**
+ * Wraps a runtime in order to register its tasks for fault injection and to keep them running when
+ * the node's agent is killed. Thread-safe.
+ */
 final class ObservedRuntime implements Runtime {
   private final String node;
   private final Runtime runtime;
@@ -32,7 +35,10 @@ final class ObservedRuntime implements Runtime {
     this.tasks = tasks;
   }
 
-  /** Ends the agent by {@code halt}, and keeps the tasks for the next agent. */
+  /**
+   * Runs {@code halt} to stop the agent, but keeps the runtime open so that the next agent can
+   * recover the tasks.
+   */
   void outlive(Runnable halt) {
     staysOpen = true;
     orphaned = true;
@@ -52,7 +58,9 @@ final class ObservedRuntime implements Runtime {
             .exit()
             .whenComplete(
                 (exit, failure) -> {
-                  if (!orphaned) { // else the next agent has to report how it ended
+                  // While there is no agent, keep the container, so that the next agent can report
+                  // its exit.
+                  if (!orphaned) {
                     containers.remove(container.task(), container);
                   }
                 });

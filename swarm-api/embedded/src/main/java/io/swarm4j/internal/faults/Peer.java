@@ -1,15 +1,16 @@
 package io.swarm4j.internal.faults;
 
 /**
- * One end of some traffic: a task, or a node itself.
+ * An endpoint of network traffic for the purpose of fault injection: either a task or a node
+ * itself.
  *
- * @param node host name; empty if there is none
- * @param service empty for a node itself
- * @param slot such as {@code web.2}; empty for a node itself
+ * @param node the host name of the node; empty if the peer has no particular node
+ * @param service the name of the task's service; empty if the peer is a node
+ * @param slot the name of the task, such as {@code web.2}; empty if the peer is a node
  */
 record Peer(String node, String service, String slot) {
 
-  /** A node's agent, manager and published ports. */
+  /** Returns the peer that represents a node's agent, manager and published ports. */
   static Peer ofNode(String node) {
     return new Peer(node, "", "");
   }

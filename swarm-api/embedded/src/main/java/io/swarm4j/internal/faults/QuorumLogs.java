@@ -20,11 +20,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of managers that keep nothing on disk, as a model of consensus that obeys the rules.
+ * The in-memory logs of a group of managers, which simulate a consensus protocol under injected
+ * faults.
  *
- * <p>An entry commits after a round trip to a majority. A manager that the leader cannot reach
- * falls behind, and catches up later. A leader without a majority is deposed after the election
- * timeout, and the first manager that has one succeeds it. Thread-safe.
+ * <p>An entry commits after one round trip to a majority. A manager that the leader cannot reach
+ * falls behind and catches up later. A leader without a majority loses leadership after the
+ * election timeout, and the first manager that can reach a majority succeeds it. Thread-safe.
  */
 final class QuorumLogs {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -52,7 +53,10 @@ final class QuorumLogs {
     names.forEach(name -> members.add(new MemberLog(name)));
   }
 
-  /** A log for each manager; the one that is opened first leads. */
+  /**
+   * Returns a log for each of the managers. The manager whose log is opened first becomes the
+   * leader.
+   */
   static List<? extends Log> of(Rules rules, Loop loop, List<String> managers) {
     QuorumLogs group = new QuorumLogs(rules, loop, managers);
     rules.watch(group::advance);
@@ -63,7 +67,11 @@ final class QuorumLogs {
     return leader != null && rules.hasQuorum(leader.name, names);
   }
 
-  /** Does all that the rules allow now. */
+  /**
+   * Makes as much progress as the current fault rules allow. Schedules an election if no leader has
+   * a majority. Otherwise updates the reachable followers and commits the proposals whose
+   * round-trip time has passed.
+   */
   private synchronized void advance() {
     commit.cancel();
     MemberLog leading = leader;
@@ -151,7 +159,7 @@ final class QuorumLogs {
   private final class MemberLog implements ReplicatedLog {
     private final String name;
 
-    /** What is committed and has not reached this manager. */
+    /** The committed entries and term changes that have not yet been delivered to this manager. */
     private final ArrayDeque<Consumer<Replica>> backlog = new ArrayDeque<>();
 
     private @Nullable Replica replica;

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that moves the data of all relays of a swarm. {@link #submit}, {@link #execute} and
- * {@link #close} are for any thread, all else for that one.
+ * The selector thread that moves the data of all fault injection relays of a swarm. Any thread may
+ * call {@link #submit}, {@link #execute} and {@link #close}. All other methods must be called on
+ * the loop's own thread.
  */
 final class RelayLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RelayLoop.class);
@@ -36,16 +37,24 @@ final class RelayLoop implements AutoCloseable {
   private Instant alarm = Instant.MAX;
   private volatile boolean closed;
 
-  /** Sockets that the loop serves. */
+  /** A set of non-blocking sockets that the loop drives. */
   interface Relay {
-    /** Does all that is possible now, without blocking; may be called at any time. */
+    /**
+     * Performs all I/O that is currently possible without blocking. The loop may call this method
+     * at any time, even if no socket is ready.
+     */
     void advance() throws IOException;
 
-    /** Closes its sockets, and {@linkplain RelayLoop#remove leaves} the loop. Idempotent. */
+    /**
+     * Closes the relay's sockets and {@linkplain RelayLoop#remove removes} the relay from the loop.
+     * Idempotent.
+     */
     void close();
   }
 
-  /** Work for the loop, which completes the result then or later. */
+  /**
+   * An action that runs on the loop and completes the given future, either immediately or later.
+   */
   interface Work<T> {
     void run(CompletableFuture<T> result) throws IOException;
   }
@@ -82,7 +91,7 @@ final class RelayLoop implements AutoCloseable {
     return job.result();
   }
 
-  /** Hands in work whose end is not awaited. */
+  /** Runs an action on the loop without waiting for its completion. */
   void execute(Runnable work) {
     var unused = submit(done -> work.run());
   }
@@ -142,7 +151,11 @@ final class RelayLoop implements AutoCloseable {
     relays.remove(relay);
   }
 
-  /** Advances {@code relay} whenever a channel is ready for {@code operations}, and only then. */
+  /**
+   * Makes the loop call {@link Relay#advance} whenever the channel is ready for one of the given
+   * {@link SelectionKey} operations. The operations replace those that were registered for the
+   * channel before.
+   */
   void await(SelectableChannel channel, int operations, Relay relay) throws IOException {
     SelectionKey key = channel.keyFor(selector);
     if (key == null) {
@@ -152,7 +165,10 @@ final class RelayLoop implements AutoCloseable {
     }
   }
 
-  /** Whether a moment has come; if not, all relays are advanced when it does. */
+  /**
+   * Returns whether the given time has been reached. If it has not, arranges for all relays to be
+   * advanced at that time.
+   */
   boolean isDue(Instant moment) {
     if (!moment.isAfter(now())) {
       return true;
@@ -165,12 +181,15 @@ final class RelayLoop implements AutoCloseable {
     return time.now();
   }
 
-  /** An empty buffer, valid until the next call. */
+  /**
+   * Clears and returns the loop's shared read buffer. Its content is valid until the next call of
+   * this method.
+   */
   ByteBuffer scratch() {
     return buffer.clear();
   }
 
-  /** What was read into the {@link #scratch} buffer. */
+  /** Returns a copy of the data that was read into the {@link #scratch} buffer. */
   ByteBuffer copyOfScratch() {
     return ByteBuffer.allocate(buffer.position()).put(buffer.flip()).flip();
   }

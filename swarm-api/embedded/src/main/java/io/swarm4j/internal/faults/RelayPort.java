@@ -18,20 +18,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A TCP port of 127.0.0.1 whose connections are relayed. Relay loop only. */
+/**
+ * A listening TCP port on 127.0.0.1 that passes each accepted connection to a {@link StreamRelay}.
+ * Must be used only on the relay loop.
+ */
 final class RelayPort implements RelayLoop.Relay {
   static final InetSocketAddress ANY =
       new InetSocketAddress(Ip.v4(127, 0, 0, 1).toInetAddress(), 0);
 
   private static final int BACKLOG = 1024;
 
-  /** Connections that fill a backlog of one, which Linux takes to mean two. */
+  /**
+   * The number of dummy connections that fill the accept queue. Linux queues two connections for a
+   * backlog of one.
+   */
   private static final int FILLERS = 2;
 
-  /** How often a silent port looks whether its destination has a task that can be reached. */
+  /** How often a blocked port checks whether its destination has become reachable. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  /** How long a port for one connection waits for it. */
+  /** How long a single-use port waits for its connection before it closes. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final RelayLoop loop;
@@ -60,21 +66,25 @@ final class RelayPort implements RelayLoop.Relay {
     }
   }
 
-  /** A port for any number of connections. */
+  /** Opens a port that accepts any number of connections and creates a relay for each. */
   static RelayPort shared(RelayLoop loop, Supplier<StreamRelay> relays) throws IOException {
     return new RelayPort(loop, BACKLOG, relays, () -> false).start();
   }
 
   /**
-   * The same, but while {@code silent} holds its backlog is full. The system then drops attempts to
-   * connect, and repeats them, as it does during a real partition.
+   * Opens a port that accepts any number of connections, but does not answer while {@code silent}
+   * returns true. During that time the port keeps its accept queue full, so the operating system
+   * drops and retries connection attempts, as in a real partition.
    */
   static RelayPort gate(RelayLoop loop, Supplier<StreamRelay> relays, BooleanSupplier silent)
       throws IOException {
     return new RelayPort(loop, 1, relays, silent).start();
   }
 
-  /** A port for the one connection of a relay that has already called its destination. */
+  /**
+   * Opens a port that accepts a single connection for a relay that has already begun to connect to
+   * its destination.
+   */
   static RelayPort single(RelayLoop loop, StreamRelay relay) throws IOException {
     RelayPort port = new RelayPort(loop, 1, () -> relay, () -> false);
     port.only = relay;

@@ -6,13 +6,15 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a relay leads.
+ * Describes the source and the destination of a relay's traffic.
  *
- * @param from the peer that connects
- * @param to the peer that is called
- * @param caller the address of the task that calls; null behind a balancer
- * @param source the address of this machine that stands for it; null for any
- * @param target where the destination listens on this machine; null if it does not
+ * @param from the peer that opens the connection
+ * @param to the peer that receives the connection
+ * @param caller the swarm address of the calling task; null for a relay behind the load balancer
+ * @param source the local address to which the relay binds its outgoing socket; null for any
+ *     address
+ * @param target the address on this machine at which the destination listens; null if it does not
+ *     listen
  */
 record Route(
     Peer from,
@@ -23,18 +25,25 @@ record Route(
     @Nullable InetSocketAddress target) {
 
   enum Kind {
-    /** To a task. */
+    /** The route leads directly to a task. */
     DIRECT,
-    /** To a published port of a node, whose balancer takes a further relay to a task. */
+    /**
+     * The route leads to a published port of a node. From there, the load balancer uses a second
+     * relay to reach a task.
+     */
     PUBLISHED,
     /**
-     * To a virtual address. The relay behind the balancer delays and limits the traffic; this one
-     * tells who calls, and keeps the balancer's resets from crossing a partition.
+     * The route leads to the virtual IP address of a service. The second relay, behind the load
+     * balancer, applies latency and bandwidth limits. The first relay identifies the caller and
+     * keeps the load balancer's connection resets from crossing a partition.
      */
     VIRTUAL
   }
 
-  /** The caller as the relay behind the balancer sees it: at a published port, on that node. */
+  /**
+   * Returns the caller as the relay behind the load balancer must see it. A task that calls a
+   * published port counts as running on the node of that port.
+   */
   Peer behindBalancer() {
     return kind == Kind.PUBLISHED ? new Peer(to.node(), from.service(), from.slot()) : from;
   }

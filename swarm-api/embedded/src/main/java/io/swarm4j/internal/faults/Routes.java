@@ -18,19 +18,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the peers behind addresses.
+ * Resolves network addresses to the tasks, services and nodes behind them, so that fault rules can
+ * be applied to a connection.
  *
- * @param ports where ports are if all share one address
+ * @param ports the port mapping if all tasks share 127.0.0.1, or null if each task has its own
+ *     address
  */
 record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable PortMap ports) {
 
-  /** The order in which {@link io.swarm4j.Services#uri} chooses a node. */
+  /**
+   * The order in which {@link io.swarm4j.Services#uri} chooses a node: ready nodes first, then the
+   * leader, then by host name.
+   */
   private static final Comparator<Node> BEST_FIRST =
       Comparator.comparing((Node node) -> node.status().state() != Node.NodeState.READY)
           .thenComparing(node -> node.manager() == null || !node.manager().leader())
           .thenComparing(Node::hostname);
 
-  /** The way from a task to an address; null if that is its own, or not of this swarm. */
+  /**
+   * Returns the route from a task to a destination, or null if the destination is the task itself
+   * or is outside the swarm.
+   */
   @Nullable Route of(LocalTask caller, InetSocketAddress destination) {
     if (destination.isUnresolved() || caller.addresses().isEmpty()) {
       return null;
@@ -59,7 +67,10 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
         : new Route(caller.peer(), node, Route.Kind.PUBLISHED, own, source, target);
   }
 
-  /** The caller's address on the destination's network: the one that differs least from it. */
+  /**
+   * Returns the caller's address on the destination's network, which is taken to be the address
+   * that shares the longest prefix with the destination.
+   */
   private static Ip source(LocalTask caller, Ip destination) {
     return caller.addresses().stream()
         .min((a, b) -> Long.compareUnsigned(a.lo() ^ destination.lo(), b.lo() ^ destination.lo()))
@@ -75,7 +86,10 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
         .orElse(null);
   }
 
-  /** A task as a peer, also one that was lost with its node. */
+  /**
+   * Returns the peer for a task. This uses the cluster state, so it also works for a task that was
+   * lost with its node.
+   */
   Peer peerOf(TaskId id) {
     View view = views.get();
     Task task = view.task(id);
@@ -88,7 +102,11 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
         node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
   }
 
-  /** The node through which a client from outside has come to a balancer's address. */
+  /**
+   * Returns the node through which an external client has reached the given load balancer address.
+   * If the address does not belong to a node, this is the running node that {@link
+   * io.swarm4j.Services#uri} would choose.
+   */
   Peer entrance(InetAddress frontend) {
     View view = views.get();
     Peer own = ports == null ? nodeAt(view, Ip.of(frontend)) : null;
@@ -102,7 +120,10 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
             .orElse(Peer.ofNode(""));
   }
 
-  /** Whether an attempt to connect gets no answer; behind a virtual address, from any task. */
+  /**
+   * Returns whether a fault blocks connection attempts on the route. A route to a virtual IP
+   * address is blocked only if all of the service's running tasks are unreachable.
+   */
   boolean isSilent(Route route) {
     List<Peer> backends = route.kind() == Route.Kind.VIRTUAL ? backends(route.to()) : List.of();
     return (backends.isEmpty() ? List.of(route.to()) : backends)

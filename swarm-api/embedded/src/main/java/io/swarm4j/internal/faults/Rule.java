@@ -4,26 +4,34 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiPredicate;
 
-/** What a fault does to the traffic in one direction. Equal only to itself. */
+/**
+ * The effect of an injected fault on the traffic in one direction. Rules are compared by identity.
+ */
 final class Rule {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /** How much unused time a line makes up for, because timers are late. */
+  /**
+   * The maximum idle time that a bandwidth limit credits to the next transfer, to compensate for
+   * timers that fire late.
+   */
   private static final Duration TIMER_SLACK = Duration.ofMillis(5);
 
   private final BiPredicate<Peer, Peer> direction;
   private final Effect effect;
   private final long amount;
 
-  /** When a limited line has sent all that was booked. Relay loop only. */
+  /**
+   * For a bandwidth limit, the time at which all reserved bytes will have been sent. Accessed only
+   * on the relay loop.
+   */
   private Instant freeAt = Instant.EPOCH;
 
   enum Effect {
     SILENCE,
     RESET,
-    /** By an amount of nanoseconds. */
+    /** Delays traffic by the rule's amount, in nanoseconds. */
     LATENCY,
-    /** To an amount of bytes per second. */
+    /** Limits traffic to the rule's amount, in bytes per second. */
     BANDWIDTH
   }
 
@@ -49,7 +57,10 @@ final class Rule {
     return amount;
   }
 
-  /** Books a limited line after all earlier bookings; returns when the bytes have passed. */
+  /**
+   * Reserves bandwidth for the given number of bytes after all earlier reservations, and returns
+   * the time at which these bytes may be delivered.
+   */
   Instant book(Instant now, int bytes) {
     Instant earliest = now.minus(TIMER_SLACK);
     freeAt =

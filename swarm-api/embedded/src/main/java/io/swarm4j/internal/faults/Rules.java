@@ -5,12 +5,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The rules that are in force, and what follows from them for two peers. Thread-safe. */
+/**
+ * The table of active fault rules. It answers how these rules affect the traffic between two peers.
+ * Thread-safe.
+ */
 final class Rules {
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
-  /** Has {@code watcher} run after each change, on the thread that makes it. */
+  /**
+   * Registers a listener that runs after each change of the rules, on the thread that makes the
+   * change.
+   */
   void watch(Runnable watcher) {
     watchers.add(watcher);
   }
@@ -35,17 +41,23 @@ final class Rules {
         : rules.stream().filter(rule -> rule.effect() == effect && rule.matches(from, to)).toList();
   }
 
-  /** Whether data passes in one direction. */
+  /** Returns whether data can travel from {@code from} to {@code to}. */
   boolean passes(Peer from, Peer to) {
     return matching(Effect.SILENCE, from, to).isEmpty();
   }
 
-  /** Whether data passes in both directions, as a handshake needs. */
+  /**
+   * Returns whether data can travel in both directions between two peers, as a TCP handshake
+   * requires.
+   */
   boolean connects(Peer one, Peer other) {
     return passes(one, other) && passes(other, one);
   }
 
-  /** Whether a connection is reset; a reset does not cross a partition. */
+  /**
+   * Returns whether connections between two peers are reset. A reset has no effect while a
+   * partition separates the peers.
+   */
   boolean resets(Peer one, Peer other) {
     return !matching(Effect.RESET, one, other).isEmpty() && connects(one, other);
   }
@@ -58,21 +70,27 @@ final class Rules {
     return Duration.ofNanos(nanos);
   }
 
-  /** Whether the agent or manager of a node gets an answer from that of another, or its own. */
+  /**
+   * Returns whether the agents or managers of two nodes can exchange messages. If both names are
+   * equal, returns whether that node is neither stopped nor frozen by a fault.
+   */
   boolean talk(String node, String other) {
     Peer one = Peer.ofNode(node);
     Peer two = Peer.ofNode(other);
     return connects(one, two) && !resets(one, two);
   }
 
-  /** How long that answer takes. */
+  /** Returns the injected round-trip latency between two nodes. */
   Duration roundTrip(String node, String other) {
     Peer one = Peer.ofNode(node);
     Peer two = Peer.ofNode(other);
     return latency(one, two).plus(latency(two, one));
   }
 
-  /** Whether a manager is up, and can talk to a majority of {@code managers}. */
+  /**
+   * Returns whether the manager is running and can exchange messages with a majority of {@code
+   * managers}, including itself.
+   */
   boolean hasQuorum(String manager, List<String> managers) {
     return managers.stream().filter(other -> talk(manager, other)).count() > managers.size() / 2;
   }

@@ -13,15 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until the managers know what a fault has done. Without that, a wait for a service that
- * follows the fault would judge by the state before it. Nodes that reach no majority are not
- * awaited.
+ * Waits until the cluster state reflects the effect of an injected fault. Without this, a test that
+ * awaits a service right after a fault would see the state from before the fault. Nodes that cannot
+ * reach a manager with a quorum are not awaited, and each wait ends after 15 seconds.
  */
 record Settling(Rules rules, LocalTasks tasks, NodePower power, List<String> managers) {
   private static final Logger LOG = LoggerFactory.getLogger(Settling.class);
   private static final Duration LIMIT = Duration.ofSeconds(15);
 
-  /** Until some nodes are ready, and have reported the tasks that they have lost. */
+  /**
+   * Waits until the nodes whose host names match are ready and have reported the loss of all tasks
+   * that no longer exist on them.
+   */
   void awaitNodes(Predicate<String> names) {
     await(
         view ->
@@ -38,7 +41,10 @@ record Settling(Rules rules, LocalTasks tasks, NodePower power, List<String> man
             .allMatch(id -> tasks.get(id) != null);
   }
 
-  /** Until the end of a task of a node has been reported. */
+  /**
+   * Waits until the managers know that the task has exited or is stopping, or until its node can no
+   * longer report to them.
+   */
   void awaitEnd(TaskId id, String node) {
     await(
         view -> {

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a name in a fault stands for. */
+/**
+ * A node, service or slot that is the target of a fault. As a predicate, it matches the peers that
+ * belong to this target.
+ */
 record Side(Kind kind, String name) implements Predicate<Peer> {
   private static final String NODE = "node:";
   private static final String SERVICE = "service:";
@@ -21,7 +24,13 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
     SLOT
   }
 
-  /** Looks a name up. */
+  /**
+   * Resolves the name of a node, service or slot. The prefix {@code node:} or {@code service:}
+   * restricts the kind.
+   *
+   * @throws NotFoundException if nothing has the name
+   * @throws ConflictException if the name is ambiguous
+   */
   static Side named(View view, String name) {
     List<Side> found = new ArrayList<>();
     if (!name.startsWith(SERVICE)) {
@@ -58,7 +67,10 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
     return found.get(0);
   }
 
-  /** The services that {@code web} or, in a named scope, {@code acme/web} may mean. */
+  /**
+   * Returns the services that match a name such as {@code web}, or {@code acme/web} for a service
+   * in the scope {@code acme}.
+   */
   static List<Service> services(View view, String name) {
     int slash = name.indexOf('/');
     return ServiceNames.matching(
@@ -68,7 +80,8 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
   private static List<Side> slots(View view, String name) {
     int dot = name.lastIndexOf('.');
     String given = name.substring(dot + 1);
-    String slot = // that of a global service is a node
+    // The slot of a global service is a node id, which the user may give as a host name.
+    String slot =
         view.nodes().stream()
             .filter(node -> node.hostname().equals(given))
             .map(node -> node.id().toString())

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The log on disk of a swarm's only manager, which does not lead while it is down. Thread-safe. */
+/**
+ * Wraps the on-disk log of a swarm's only manager, so that the manager loses leadership while an
+ * injected fault has stopped or frozen it. Thread-safe.
+ */
 final class SoleLog implements Log, Log.Replica {
   private final Log log;
   private final Rules rules;
@@ -40,7 +43,10 @@ final class SoleLog implements Log, Log.Replica {
     return Objects.requireNonNull(replica, "the log is not open");
   }
 
-  /** A leader begins only once all that it proposed before is on disk. */
+  /**
+   * Grants or revokes leadership according to the underlying log and the current faults. Leadership
+   * is granted only after the manager's last proposal has been written to disk.
+   */
   private synchronized void adjust() {
     boolean wanted = offered && rules.talk(manager, manager);
     if (leading && !wanted) {

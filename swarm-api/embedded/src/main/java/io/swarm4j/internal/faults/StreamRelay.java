@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One TCP connection through a relay. Data, the end of a stream and a reset all travel under the
- * rules, so that none of them crosses a partition. Relay loop only.
+ * Relays one TCP connection, subject to injected faults. The fault rules apply to data, to the end
+ * of the stream and to resets alike, so none of these crosses a partition. Must be used only on the
+ * relay loop.
  */
 final class StreamRelay implements RelayLoop.Relay {
   private final RelayLoop loop;
@@ -34,12 +35,15 @@ final class StreamRelay implements RelayLoop.Relay {
     this.server = new End(route.to());
   }
 
-  /** Completes with whether the destination has accepted the connection. */
+  /**
+   * Returns a future that completes when the attempt to connect to the destination has ended. Its
+   * value is false if the destination refused the connection.
+   */
   CompletableFuture<Boolean> dialled() {
     return dialled;
   }
 
-  /** Takes the caller's connection. */
+  /** Attaches the accepted connection of the calling task to this relay. */
   void serve(SocketChannel accepted) throws IOException {
     client.channel = prepare(accepted);
     if (closed) {
@@ -66,7 +70,8 @@ final class StreamRelay implements RelayLoop.Relay {
     server.read();
     client.deliver(server);
     server.deliver(client);
-    client.deliver(server); // the failure of a write to the client
+    // Deliver once more, to pass on the reset if the write to the client has just failed.
+    client.deliver(server);
     if (client.resetPassed || server.resetPassed) {
       close();
     } else if (client.endPassed && server.endPassed) {
@@ -129,7 +134,10 @@ final class StreamRelay implements RelayLoop.Relay {
     }
   }
 
-  /** A peer's socket, and what the peer has sent. An empty chunk stands for its end. */
+  /**
+   * One end of the relayed connection: the peer's socket and the data that the peer has sent. An
+   * empty chunk marks the end of that data.
+   */
   private final class End {
     private final Direction sent = new Direction(loop, rules, true);
     private Peer peer;
@@ -144,7 +152,10 @@ final class StreamRelay implements RelayLoop.Relay {
       this.peer = peer;
     }
 
-    /** One read for each turn, so that a bulk transfer does not make the others wait. */
+    /**
+     * Reads from the peer's socket once. Reading only once per turn keeps a bulk transfer from
+     * starving other connections.
+     */
     void read() {
       if (channel == null || !channel.isConnected() || inputEnded || sent.isFull()) {
         return;
@@ -161,7 +172,10 @@ final class StreamRelay implements RelayLoop.Relay {
       }
     }
 
-    /** What the peer sent before is still read and passed on; a reset follows it. */
+    /**
+     * Marks the peer's connection as failed. The data that the peer has already sent is still
+     * delivered, followed by a reset.
+     */
     void fail() {
       failed = true;
       congested = false;
@@ -224,7 +238,7 @@ final class StreamRelay implements RelayLoop.Relay {
             open.setOption(StandardSocketOptions.SO_LINGER, 0);
           }
         } catch (IOException gone) {
-          // its peer has reset it already
+          // The peer has already reset the connection.
         }
       }
     }

@@ -26,11 +26,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the relays that tasks and the balancer ask for, and closes them with their tasks.
- * Thread-safe; its state belongs to the relay loop.
+ * Opens the fault injection relays that tasks and the load balancer request, and closes a task's
+ * relay ports when the task exits. Thread-safe. The table of ports is accessed only on the relay
+ * loop.
  */
 final class TaskRelays implements BackendRelays {
-  /** How long a caller waits to learn whether the destination refuses, as with a full backlog. */
+  /**
+   * How long {@link #dial} waits to learn whether the destination refuses a connection. The answer
+   * can take longer, for example if the destination's accept queue is full.
+   */
   private static final long DIAL_MILLIS = 100;
 
   private final RelayLoop loop;
@@ -48,9 +52,9 @@ final class TaskRelays implements BackendRelays {
   }
 
   /**
-   * What a port is for.
+   * Identifies a reusable relay port.
    *
-   * @param owner the task with which it ends
+   * @param owner the task whose exit closes the port
    */
   private record Key(TaskId owner, Use use, Peer from, InetSocketAddress destination) {}
 
@@ -72,7 +76,7 @@ final class TaskRelays implements BackendRelays {
     }
   }
 
-  /** The same names, with these relays. */
+  /** Wraps a name resolver, so that runtimes can also request relays from it. */
   NameResolver behind(NameResolver names) {
     return new RelayedNames(names);
   }
@@ -83,7 +87,13 @@ final class TaskRelays implements BackendRelays {
     return relay;
   }
 
-  /** Calls the destination first, so that the caller is refused if the destination refuses. */
+  /**
+   * Opens a relay for one connection and returns the address that the caller must connect to. The
+   * relay connects to the destination first, so that a refused connection can be reported to the
+   * caller.
+   *
+   * @throws ConnectException if the destination refuses the connection
+   */
   private InetSocketAddress dial(Route route) throws IOException {
     StreamRelay relay = call(result -> result.complete(relay(route)));
     try {
@@ -96,7 +106,8 @@ final class TaskRelays implements BackendRelays {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException undecided) {
-      // the relay keeps trying, and resets the caller if it is refused after all
+      // The relay keeps connecting. If the destination refuses later, the relay resets the caller's
+      // connection.
     }
     return call(result -> result.complete(RelayPort.single(loop, relay).address()));
   }
@@ -142,8 +153,9 @@ final class TaskRelays implements BackendRelays {
   }
 
   /**
-   * The balancer is never told of a partition: it would try other backends, and reset its client in
-   * the end. Its connection is accepted, and waits.
+   * Returns the relay through which the load balancer must connect to a backend. During a
+   * partition, the relay accepts the connection and stalls it. Reporting a failure instead would
+   * make the load balancer try other backends and finally reset its client.
    */
   @Override
   public InetSocketAddress connect(Choice choice) throws IOException {
@@ -214,7 +226,8 @@ final class TaskRelays implements BackendRelays {
     public @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
         throws IOException {
       if (datagramCallers.at(destination) != null) {
-        return null; // a reply, which goes back through the sender's relay
+        // The datagram is a reply, which travels back through the original sender's relay.
+        return null;
       }
       Ip sender = sender(destination.getPort());
       return sender != null && sender.toInetAddress().equals(destination.getAddress())
@@ -233,9 +246,10 @@ final class TaskRelays implements BackendRelays {
     }
 
     /**
-     * The relay of a task for a destination.
+     * Returns the address of the relay through which a task must reach a destination, or null if no
+     * fault can apply to that destination.
      *
-     * @param use null for a single connection
+     * @param use the kind of reusable port, or null for a single TCP connection
      */
     private @Nullable InetSocketAddress relayFor(
         TaskId id, InetSocketAddress destination, @Nullable Use use) throws IOException {

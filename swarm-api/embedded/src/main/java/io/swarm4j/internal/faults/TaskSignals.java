@@ -13,20 +13,25 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Freezes and kills tasks. Not thread-safe. */
+/** Freezes, resumes and kills tasks by sending them signals. Not thread-safe. */
 final class TaskSignals {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSignals.class);
 
   private final Waiting waiting;
 
-  /** By how many faults each task is frozen. */
+  /**
+   * The number of active faults that freeze each task. A task resumes when its count drops to zero.
+   */
   private final Map<TaskId, Integer> frozen = new HashMap<>();
 
   TaskSignals(Waiting waiting) {
     this.waiting = waiting;
   }
 
-  /** Freezes all tasks, or none. */
+  /**
+   * Freezes the given tasks. If any task cannot be frozen, undoes the freeze and throws a {@link
+   * ConflictException}.
+   */
   void freeze(String fault, List<LocalTask> tasks) {
     tasks.forEach(task -> frozen.merge(task.id(), 1, Integer::sum));
     String refusals = send("STOP", tasks);
@@ -57,7 +62,10 @@ final class TaskSignals {
     }
   }
 
-  /** Signals all tasks at once; returns why some have refused. */
+  /**
+   * Sends a signal to all given tasks concurrently and waits for the results. Returns the joined
+   * error messages, or an empty string if there was no error.
+   */
   private String send(String signal, List<LocalTask> tasks) {
     List<CompletableFuture<String>> sent =
         tasks.stream()

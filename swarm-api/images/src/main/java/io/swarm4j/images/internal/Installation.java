@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the programs of this machine, and says which version runs in place of an image. */
+/**
+ * Finds programs that are installed on this machine, and logs which installed version runs in place
+ * of a container image.
+ */
 final class Installation {
   private static final Logger LOG = LoggerFactory.getLogger(Installation.class);
   private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
@@ -31,7 +34,7 @@ final class Installation {
 
   private Installation() {}
 
-  /** The folders of this JVM's {@code PATH}. */
+  /** Returns the folders in this JVM's {@code PATH} variable. */
   static List<Path> searchPath() {
     return Stream.of(Objects.toString(System.getenv("PATH"), "").split(File.pathSeparator))
         .filter(folder -> !folder.isEmpty())
@@ -39,7 +42,7 @@ final class Installation {
         .toList();
   }
 
-  /** The first executable of that name in these folders. */
+  /** Returns the first executable file with the given name in the given folders. */
   static Optional<Path> find(String name, List<Path> folders) {
     return folders.stream()
         .map(folder -> folder.resolve(name))
@@ -47,7 +50,10 @@ final class Installation {
         .findFirst();
   }
 
-  /** The number that a program prints for {@code --version}. */
+  /**
+   * Returns the version number that the program prints when it is run with {@code --version}. The
+   * result is cached.
+   */
   static String versionOf(Path program) {
     return VERSIONS.computeIfAbsent(program, Installation::askVersion);
   }
@@ -67,12 +73,19 @@ final class Installation {
     }
   }
 
-  /** The first number of a version or tag; empty for a tag such as {@code latest}. */
+  /**
+   * Returns the major version of a version number or image tag, or an empty string for a tag such
+   * as {@code latest}.
+   */
   static String major(String version) {
     return version.replaceFirst("\\D.*", "");
   }
 
-  /** Logs once what stands in for an image, and returns that sentence for the tasks' own logs. */
+  /**
+   * Returns a sentence that names the installed product that runs in place of an image, for use in
+   * the logs of tasks. The first time, this also logs the sentence, as a warning if the major
+   * version differs from the tag.
+   */
   static String announce(String product, String version, String repository, String tag) {
     String sentence = product + " " + version + " stands in for " + repository + ":" + tag;
     if (ANNOUNCED.add(sentence)) {
@@ -86,8 +99,11 @@ final class Installation {
   }
 
   /**
-   * A shell script of this package, whose first two arguments are a program and a text. The script
-   * is an argument itself, so the target of a mount is replaced where it begins a word there.
+   * Returns a program that runs the shell script resource {@code name} with the arguments {@code
+   * program}, {@code text} and {@code more}.
+   *
+   * <p>The script's source is itself passed as an argument of {@code sh -c}. Mount targets in the
+   * source are therefore replaced with their paths on this machine, as in any other argument.
    */
   static Program script(String name, Path program, String text, String... more) {
     try (InputStream source = Installation.class.getResourceAsStream(name)) {

@@ -13,24 +13,31 @@ import java.util.Objects;
 import java.util.Properties;
 
 /**
- * The first process of a Kafka task: writes the configuration, formats the storage and runs the
- * broker, or runs one of Kafka's tools. Beside {@link KafkaSettings} it needs only the JDK.
+ * The main class of a Kafka task. It either writes the configuration, formats the storage and runs
+ * the broker, or runs one of Kafka's command-line tools. Apart from {@link KafkaSettings}, it
+ * depends only on the JDK and loads Kafka by reflection.
  */
 public final class KafkaEntrypoint {
-  /** The system property with the first line of the log. */
+  /** The system property that contains the line that the broker's task prints first. */
   static final String BANNER = "swarm4j.kafka.banner";
 
-  /** The system property with the main class of a tool to run in place of the broker. */
+  /** The system property that names the main class of a Kafka tool to run instead of the broker. */
   static final String TOOL = "swarm4j.kafka.tool";
 
   private static final String STORAGE_TOOL = "kafka.tools.StorageTool";
 
-  /** Brokers that name no cluster form one together. */
+  /**
+   * The cluster id that is used if {@code CLUSTER_ID} is not set. It is fixed so that such brokers
+   * can form one cluster.
+   */
   private static final String DEFAULT_CLUSTER = "c3dhcm00ai1rYWZrYS0wMQ";
 
   private KafkaEntrypoint() {}
 
-  /** Takes the arguments of the broker or tool. */
+  /**
+   * Runs the broker, or the tool that the system property {@link #TOOL} names, with the given
+   * arguments.
+   */
   public static void main(String[] args) throws Exception {
     String tool = System.getProperty(TOOL);
     try {
@@ -58,7 +65,8 @@ public final class KafkaEntrypoint {
     try (OutputStream out = Files.newOutputStream(file)) {
       settings.store(out, null);
     }
-    if (settings.containsKey("process.roles")) { // else ZooKeeper has the cluster's id
+    // Only KRaft mode needs formatted storage. Otherwise ZooKeeper stores the cluster id.
+    if (settings.containsKey("process.roles")) {
       String cluster = env.getOrDefault("CLUSTER_ID", DEFAULT_CLUSTER);
       if (format("format", "--ignore-formatted", "--cluster-id=" + cluster, "--config=" + file)
           != 0) {
@@ -70,7 +78,10 @@ public final class KafkaEntrypoint {
     runMain("kafka.Kafka", all.toArray(String[]::new));
   }
 
-  /** The tool's main method ends its JVM, and before Kafka 3.9 there is no other way in. */
+  /**
+   * Runs Kafka's storage tool and returns its exit code. Before Kafka 3.9, the tool's only entry
+   * point is a main method that exits the JVM, so it then runs in a child process.
+   */
   private static int format(String... args)
       throws ReflectiveOperationException, IOException, InterruptedException {
     try {
@@ -92,7 +103,10 @@ public final class KafkaEntrypoint {
     Class.forName(mainClass).getMethod("main", String[].class).invoke(null, (Object) args);
   }
 
-  /** Without a stack trace, so that the cause is among the task's last lines. */
+  /**
+   * Throws an exception without a stack trace, so that its message is among the last lines of the
+   * task's output.
+   */
   private static void fail(String cause) {
     IllegalStateException failure = new IllegalStateException(cause);
     failure.setStackTrace(new StackTraceElement[0]);

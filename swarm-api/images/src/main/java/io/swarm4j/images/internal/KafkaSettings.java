@@ -12,11 +12,17 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The configuration that Kafka's image makes of its variables and its mounted file. */
+/**
+ * Builds a broker's configuration from the {@code KAFKA_*} variables and the mounted {@code
+ * server.properties}, as the official Kafka image does.
+ */
 final class KafkaSettings {
   private static final String PREFIX = "KAFKA_";
 
-  /** For the image's scripts, not for the broker. */
+  /**
+   * The {@code KAFKA_*} variables that configure the image's start scripts and are not broker
+   * settings.
+   */
   private static final Set<String> OF_SCRIPTS =
       Set.of(
           "KAFKA_VERSION",
@@ -32,7 +38,9 @@ final class KafkaSettings {
           "KAFKA_JMX_PORT",
           "KAFKA_JMX_HOSTNAME");
 
-  /** What runs if nothing at all is set. */
+  /**
+   * The configuration of a single-node cluster, which is used if the service provides no settings.
+   */
   private static final Map<String, String> SINGLE_NODE =
       Map.of(
           "process.roles", "broker,controller",
@@ -48,9 +56,9 @@ final class KafkaSettings {
   private KafkaSettings() {}
 
   /**
-   * The settings of a broker.
+   * Returns the configuration of a broker.
    *
-   * @param root the task's folder that has each mount as a link
+   * @param root the task's root folder, which contains a symbolic link for each mount
    */
   static Properties of(Map<String, String> env, Path root) throws IOException {
     Properties settings = new Properties();
@@ -87,7 +95,11 @@ final class KafkaSettings {
         .replace("..", "_");
   }
 
-  /** A folder that no mount holds belongs to the task, as in a container, not to the machine. */
+  /**
+   * Maps a comma-separated list of data folders to paths on this machine. A folder that is not
+   * inside a mount is moved below the task's root folder, so that it is private to the task, as in
+   * a container.
+   */
   private static String inTask(String folders, Path root) throws IOException {
     List<Path> mounts = new ArrayList<>();
     try (Stream<Path> files = Files.walk(root)) {

@@ -20,14 +20,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka from the class path or from {@code KAFKA_HOME} in place of its images. */
+/**
+ * Runs Kafka from the class path or from {@code KAFKA_HOME} in place of the Kafka container images.
+ */
 public final class KafkaStandIn implements StandIn {
   private static final int PORT = 9092;
 
   private static final Set<String> IMAGES =
       Set.of("apache/kafka", "apache/kafka-native", "confluentinc/cp-kafka");
 
-  /** The main classes in {@code org.apache.kafka.tools}, by the names of their scripts. */
+  /**
+   * Maps the name of each Kafka tool script to its main class, relative to the package {@code
+   * org.apache.kafka.tools}.
+   */
   private static final Map<String, String> TOOLS =
       Map.of(
           "kafka-topics", "TopicCommand",
@@ -38,7 +43,10 @@ public final class KafkaStandIn implements StandIn {
           "kafka-console-consumer", "consumer.ConsoleConsumer",
           "kafka-consumer-groups", "consumer.group.ConsumerGroupCommand");
 
-  /** For a quick start, and lines from INFO on with each usual logging library. */
+  /**
+   * JVM options that make Kafka start quickly and that make it log at level INFO if Logback is the
+   * logging library on the class path.
+   */
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx512m",
@@ -86,7 +94,10 @@ public final class KafkaStandIn implements StandIn {
     return java.withJvmOptions(options.toArray(String[]::new));
   }
 
-  /** Null if the broker is not there. */
+  /**
+   * Returns the version of the Kafka broker that the class loader provides, or null if it provides
+   * no broker.
+   */
   private static @Nullable String version(ClassLoader loader) {
     try (InputStream file = loader.getResourceAsStream("kafka/kafka-version.properties")) {
       if (file == null || loader.getResource("kafka/Kafka.class") == null) {

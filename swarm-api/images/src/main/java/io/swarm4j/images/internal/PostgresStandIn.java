@@ -11,13 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An installed PostgreSQL in place of the image {@code postgres}. */
+/** Runs a locally installed PostgreSQL in place of the container image {@code postgres}. */
 public final class PostgresStandIn implements StandIn {
   private static final int PORT = 5432;
   private static final int OLDEST = 10;
   private static final int NEWEST = 30;
 
-  /** Where Debian, the RPMs and Homebrew keep each major version, none of them on the path. */
+  /**
+   * The folders in which Debian, the RPM packages and Homebrew install PostgreSQL, with {@code #}
+   * in place of the major version. They are usually not in {@code PATH}.
+   */
   private static final List<String> HOMES =
       List.of(
           "/usr/lib/postgresql/#/bin",
@@ -45,7 +48,10 @@ public final class PostgresStandIn implements StandIn {
         : Optional.empty();
   }
 
-  /** The version of the tag first, then the search path, then the newest. */
+  /**
+   * Returns the folders to search for PostgreSQL, in order of preference: the folders of the
+   * requested major version, those in {@code PATH}, and then those of all versions, newest first.
+   */
   private static List<Path> folders(String major) {
     List<Path> folders = new ArrayList<>(major.isEmpty() ? List.of() : homes(major));
     folders.addAll(Installation.searchPath());
@@ -73,7 +79,9 @@ public final class PostgresStandIn implements StandIn {
     Program server =
         Installation.script("postgres.sh", postgres, sentence)
             .withPorts(PORT)
-            .withStopSignal("SIGINT"); // as the image: SIGTERM waits for all clients to leave
+            // The image also stops with SIGINT, because SIGTERM waits for all clients to
+            // disconnect.
+            .withStopSignal("SIGINT");
     Program image =
         server.withCommand("postgres", server).withCommand("docker-entrypoint.sh", server);
     for (String name : CLIENTS) {
@@ -85,7 +93,10 @@ public final class PostgresStandIn implements StandIn {
     return image;
   }
 
-  /** The other programs stand beside the file, not beside a link to it. */
+  /**
+   * Resolves symbolic links, because PostgreSQL's client programs are in the folder of the real
+   * executable.
+   */
   private static Path real(Path link) {
     try {
       return link.toRealPath();

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** An installed Redis or Valkey in place of the images {@code redis} and {@code valkey/valkey}. */
+/**
+ * Runs a locally installed Redis or Valkey in place of the container images {@code redis} and
+ * {@code valkey/valkey}.
+ */
 public final class RedisStandIn implements StandIn {
   private static final int PORT = 6379;
 
