@@ -1,4 +1,6 @@
-/** Runs tasks as processes of the host. */
+/**
+ * Provides a runtime that runs tasks as operating system processes of the host.
+ */
 module io.swarm4j.process {
   requires transitive io.swarm4j;
   requires org.slf4j;

@@ -1,4 +1,6 @@
-/** Runs unchanged programs as tasks. */
+/**
+ * Runs unmodified programs, such as executable jars and native commands, as the tasks of a swarm.
+ */
 module io.swarm4j.programs {
   requires transitive io.swarm4j;
   requires io.swarm4j.process;

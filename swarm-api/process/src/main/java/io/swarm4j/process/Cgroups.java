@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control groups of this machine, version 1 or 2, as far as this JVM may make some below its
- * own. Blocks; immutable.
+ * Creates the Linux control groups (version 1 or 2) that enforce the resource limits of tasks. The
+ * groups are created below this JVM's own group, if the JVM is allowed to do so. Instances are
+ * immutable, and their methods block on file I/O.
  */
 final class Cgroups {
   private static final Logger LOG = LoggerFactory.getLogger(Cgroups.class);
@@ -25,7 +26,10 @@ final class Cgroups {
   private static final long MIN_QUOTA_MICROS = 1_000;
   private static final double NANOS_PER_CPU = 1e9;
 
-  /** What can be limited. */
+  /**
+   * The version of control groups that this JVM can use. {@code NONE} means that limits cannot be
+   * enforced.
+   */
   enum Version {
     NONE,
     V1,
@@ -34,7 +38,10 @@ final class Cgroups {
 
   private final Version version;
 
-  /** Where tasks get their groups, by controller; the same for all of them in version 2. */
+  /**
+   * The parent folder of the tasks' groups, for each usable controller. In version 2, all
+   * controllers have the same folder.
+   */
   private final Map<String, Path> own;
 
   private Cgroups(Version version, Map<String, Path> own) {
@@ -42,16 +49,17 @@ final class Cgroups {
     this.own = own;
   }
 
-  /** Finds out what this machine allows. */
+  /** Detects which control groups this JVM can create on this machine. */
   static Cgroups detect() {
     return detect(Path.of("/sys/fs/cgroup"), Path.of("/proc/self/cgroup"));
   }
 
   /**
-   * Finds out what is allowed.
+   * Detects which control groups this JVM can create, using the given paths. With version 2, this
+   * may move the JVM into a child group (see {@link OwnCgroup}).
    *
-   * @param root where the file system of the groups stands
-   * @param self the file that tells the groups of this process
+   * @param root the mount point of the cgroup file system
+   * @param self the file that lists the groups of this process, normally {@code /proc/self/cgroup}
    */
   static Cgroups detect(Path root, Path self) {
     try {
@@ -72,7 +80,8 @@ final class Cgroups {
       for (String controller : parts[1].split(",")) {
         Path mount = root.resolve(controller);
         Path group = mount.resolve(parts[2].substring(1));
-        Path existing = Files.isDirectory(group) ? group : mount; // else seen from a container
+        // Inside a container, the process's own group is the root of the mount.
+        Path existing = Files.isDirectory(group) ? group : mount;
         if (CONTROLLERS.contains(controller) && Files.isWritable(existing)) {
           found.put(controller, existing);
         }
@@ -101,7 +110,10 @@ final class Cgroups {
     return new Cgroups(found.isEmpty() ? Version.NONE : Version.V2, found);
   }
 
-  /** Whether groups below {@code group} have the controller, which may take switching it on. */
+  /**
+   * Enables the controller for the children of {@code group} if necessary, and returns whether it
+   * is enabled.
+   */
   private static boolean delegate(Path group, String controller) throws IOException {
     Path control = group.resolve("cgroup.subtree_control");
     if (Files.readString(control).contains(controller)) {
@@ -120,7 +132,7 @@ final class Cgroups {
     return version;
   }
 
-  /** Whether all that is asked for can be enforced. */
+  /** Returns whether all of the requested limits can be enforced. */
   boolean canEnforce(ResourceRequirements wanted) {
     return needed(wanted).stream().allMatch(own::containsKey);
   }
@@ -141,8 +153,8 @@ final class Cgroups {
   }
 
   /**
-   * Makes a group with the limits that are asked for, as far as they can be enforced; empty if
-   * there is nothing to limit.
+   * Creates the control groups of a task and sets those of the requested limits that can be
+   * enforced. Returns an empty optional if there is no such limit.
    */
   Optional<TaskCgroup> create(String name, ResourceRequirements wanted) throws IOException {
     List<Path> folders = new ArrayList<>();
@@ -181,7 +193,10 @@ final class Cgroups {
     }
   }
 
-  /** A process with a memory limit gets no swap space unless it asks for some. */
+  /**
+   * Sets the memory and swap limits of a group. A task with a memory limit gets no swap space
+   * unless it requests some.
+   */
   private void limitMemory(Path folder, long bytes, ResourceRequirements wanted)
       throws IOException {
     long swap = Objects.requireNonNullElse(wanted.swapBytes(), 0L);
@@ -193,7 +208,8 @@ final class Cgroups {
       Files.writeString(folder.resolve("memory.max"), Long.toString(bytes));
       writeIfThere(folder.resolve("memory.swap.max"), unlimited ? "max" : swap);
     }
-    if (wanted.memorySwappiness() != null) { // version 2 has no such file
+    // Version 2 has no swappiness file, so the setting is ignored there.
+    if (wanted.memorySwappiness() != null) {
       writeIfThere(folder.resolve("memory.swappiness"), wanted.memorySwappiness());
     }
   }

@@ -29,8 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder of a process runtime, locked against others, and what belongs to it elsewhere: a
- * folder in memory, and the mark of its processes, both of which follow from its path. Blocks.
+ * The data folder of a process runtime, which is locked so that only one runtime can use it.
+ *
+ * <p>The folder's path also determines the runtime's folder in shared memory and the marker that
+ * identifies its processes. A restarted runtime can therefore find what a crash has left behind.
+ * The methods block on file I/O.
  */
 final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -50,9 +53,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens and locks a folder, which is made if it is absent.
+   * Opens and locks the folder, and creates it if it does not exist.
    *
-   * @throws UnavailableException if another runtime uses it, or it cannot be written
+   * @throws UnavailableException if another runtime uses the folder, or if it cannot be written
    */
   static DataDirectory open(Path directory) {
     try {
@@ -102,7 +105,10 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** A folder in memory if there is one that is surely ours, else one on disk. */
+  /**
+   * Creates the folder for secrets and configs. The folder is in {@code /dev/shm} if that is
+   * writable and no other user owns the name, and in the data folder otherwise.
+   */
   private static Path memory(Path root, String identity) throws IOException {
     Path candidate = MEMORY.resolve("swarm4j-" + identity);
     if (Files.isDirectory(MEMORY) && Files.isWritable(MEMORY)) {
@@ -117,17 +123,26 @@ final class DataDirectory implements AutoCloseable {
     return Folders.createPrivate(root.resolve("files"));
   }
 
-  /** What tells the marks of this folder's processes from those of others. */
+  /**
+   * Returns a hash of this folder's path, which distinguishes this runtime's processes and control
+   * groups from those of other runtimes.
+   */
   String identity() {
     return identity;
   }
 
-  /** Where the secrets and configs of all tasks stand. */
+  /**
+   * Returns the folder that contains the secrets and configs of all tasks. It is in memory if the
+   * machine allows that.
+   */
   Path memory() {
     return memory;
   }
 
-  /** The folders of a task; each scope has volumes of its own. */
+  /**
+   * Returns the folders of a task. The folder for volumes depends on the scope, so that tenants do
+   * not share volumes.
+   */
   TaskFolder task(TaskId task, @Nullable ScopeId scope) {
     return new TaskFolder(
         root.resolve("tasks").resolve(task.toString()),
@@ -135,30 +150,33 @@ final class DataDirectory implements AutoCloseable {
         volumes(scope));
   }
 
-  /** Where the volumes of a scope stand. */
+  /**
+   * Returns the folder that contains the volumes of the given scope, or of the default scope if the
+   * argument is null.
+   */
   Path volumes(@Nullable ScopeId scope) {
     return scope == null ? volumes() : root.resolve("scopes").resolve(scope.toString());
   }
 
-  /** Where the volumes of the default scope stand. */
+  /** Returns the folder that contains the volumes of the default scope. */
   Path volumes() {
     return root.resolve("volumes");
   }
 
-  /** The mark of a task's processes. */
+  /** Returns the marker string that identifies the processes of the task on this machine. */
   String mark(TaskId task) {
     return identity + "." + task;
   }
 
-  /** The name of a task's control groups. */
+  /** Returns the name of the task's control groups. */
   String cgroup(String task) {
     return "swarm4j-" + identity + "-" + task;
   }
 
   /**
-   * Ends and deletes all that is left of tasks.
+   * Kills the remaining processes of earlier tasks, and deletes their control groups and folders.
    *
-   * @param except ids of tasks that stay
+   * @param except the ids of the tasks to leave untouched
    */
   void clear(ProcessTree tree, Set<String> except) throws IOException {
     List<TaskCgroup> groups = new ArrayList<>();
@@ -209,7 +227,10 @@ final class DataDirectory implements AutoCloseable {
     return found;
   }
 
-  /** Gives the folder free. Idempotent. */
+  /**
+   * Releases the lock on the folder, and deletes the folder for secrets and configs if it is empty.
+   * Idempotent.
+   */
   @Override
   public void close() {
     try {

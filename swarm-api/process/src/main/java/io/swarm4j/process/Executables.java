@@ -6,18 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds programs by name. */
+/** Finds executable files by command name, as a shell does. */
 final class Executables {
-  /** Where programs are looked for unless something else is said. */
+  /** The default search path of tasks. */
   static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   private Executables() {}
 
   /**
-   * The executable file behind a command name.
+   * Returns the executable file that a command name refers to, or an empty optional if there is
+   * none.
    *
-   * @param workingDir what relative paths start from
-   * @param searchPath folders joined by colons, for names without a slash
+   * @param workingDir the folder against which relative paths are resolved
+   * @param searchPath the colon-separated folders to search if the name contains no slash
    */
   static Optional<Path> find(String name, Path workingDir, String searchPath) {
     List<Path> candidates = new ArrayList<>();

@@ -12,21 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The words in front of a command that let it begin as in a container: in a session of its own,
- * with its {@link LimitMark}, and ignoring no signal.
+ * Builds the command prefix that starts a process as it would start in a container: in its own
+ * session and with no signals ignored. The prefix also sets the task's {@link LimitMark}.
  *
- * <p>A process that is started under {@code nohup}, in the background of a shell script or by some
- * init systems ignores signals, and all that it starts does so, too. Neither the JDK nor a POSIX
- * shell can undo that. Thread-safe; blocks.
+ * <p>A JVM that was started by {@code nohup}, in the background of a shell script or by some init
+ * systems ignores certain signals, and its child processes inherit that. Neither the JDK nor a
+ * POSIX shell can undo this, so the prefix uses {@code env} or {@code perl}. Thread-safe; methods
+ * may block.
  */
 final class FreshStart {
   private static final Logger LOG = LoggerFactory.getLogger(FreshStart.class);
   private static final long PROBE_SECONDS = 10;
 
-  /** Commands that give all signals their default effect and become what follows. */
+  /**
+   * Alternative command prefixes that restore the default handling of all signals and then execute
+   * the remaining arguments.
+   */
   static final List<List<String>> RESETS =
       List.of(
-          List.of("env", "--default-signal"), // coreutils 8.31 or later
+          List.of("env", "--default-signal"), // This option requires coreutils 8.31 or later.
           List.of(
               "perl", "-e", "$SIG{$_} = 'DEFAULT' for keys %SIG; exec { $ARGV[0] } @ARGV", "--"));
 
@@ -37,7 +41,7 @@ final class FreshStart {
   private final LimitMark limitMark = new LimitMark();
   private @Nullable List<String> reset;
 
-  /** For a process of the task with that mark. */
+  /** Returns the command prefix for a process of the task that has the given process marker. */
   List<String> words(String mark) {
     List<String> words = new ArrayList<>();
     if (ProcFs.ignoresSignals()) {
@@ -50,7 +54,10 @@ final class FreshStart {
     return words;
   }
 
-  /** Whether a process has come so far that signals reach it: none is lost from then on. */
+  /**
+   * Returns whether the process has finished resetting its signal handling. Before that, a signal
+   * that is sent to the process may be ignored.
+   */
   synchronized boolean isOver(long pid) {
     List<String> known = reset;
     return known == null

@@ -20,25 +20,35 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports on which a task is to listen, and those of others that its spec names, as it finds them
- * on this machine: where all tasks share an address, other ones stand for them.
+ * Tracks the ports that a task declares, and translates host names and ports in its arguments and
+ * variables to the addresses that a process on this machine must use. If all tasks share 127.0.0.1,
+ * each port of a task is mapped to a different free port of the machine.
  */
 final class KnownPorts {
   private static final String NAME = "[A-Za-z0-9][\\w.-]*+";
 
-  /** Not a user with a password, which an at sign follows. */
+  /**
+   * Matches {@code host:port}. It does not mistake the {@code user:password} before an {@code @}
+   * for a host and a port.
+   */
   private static final Pattern HOST_AND_PORT =
       Pattern.compile(
           "(?<=://)[^\\s/,]*@|(?<![\\w.-])(" + NAME + "):(\\d{1,5})(?!\\w|[^\\s/,;?]*@)");
 
-  /** A name without a port, where it can only be that of a host. */
+  /**
+   * Matches a name without a port where it can only be a host name, such as in a URL or after
+   * {@code -h}.
+   */
   private static final Pattern HOST =
       Pattern.compile(
           "(://(?:[^\\s/]*@)?+|(?<![\\w-])(?:-h +|--host[ =]|host=|(?:nc(?: +-\\w+)*|(?:--)?(?i:replicaof|slaveof)) +)[\"']?|/dev/tcp/)("
               + NAME
               + ")(?![:@])");
 
-  /** The variables and options whose whole value is a host. */
+  /**
+   * Matches the names of variables and options whose whole value is a host name, such as {@code
+   * PGHOST} and {@code --host}.
+   */
   private static final Pattern BEFORE_HOST =
       Pattern.compile("-h|--host|(--)?(?i:replicaof|slaveof)|\\w*HOST|\\w+_(HOSTNAME|SERVER|ADDR)");
 
@@ -58,7 +68,9 @@ final class KnownPorts {
   private final Set<InetSocketAddress> given = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param named whether names are translated also where each task has an address of its own
+   * Creates the translator for one task.
+   *
+   * @param named whether to replace host names with addresses even if each task has its own address
    */
   KnownPorts(TaskContext context, ProcessImages.Entry image, boolean named) {
     this.context = context;
@@ -71,11 +83,14 @@ final class KnownPorts {
   }
 
   /**
-   * Where the task shall listen, for programs that take that from a variable.
+   * Returns the value for the task's {@code PORT} variable, which tells the program where to
+   * listen.
    *
-   * @param given what the variable says already; null for nothing
-   * @param mapped whether the program maps its ports by itself
-   * @return null if no port is known of the task
+   * @param given the value that the service or image sets, or null if it sets none
+   * @param mapped whether the program maps its ports itself, as a Java program with the Java agent
+   *     does
+   * @return the port to use for the first declared port, or for {@code given} if that is a declared
+   *     port; otherwise {@code given}, which may be null
    */
   @Nullable String toListenOn(@Nullable String given, boolean mapped) {
     for (int port : own) {
@@ -86,17 +101,22 @@ final class KnownPorts {
     return given;
   }
 
-  /** Where a program that maps its ports by itself listens, or will, for one of them. */
+  /**
+   * Returns the address on this machine at which a program that maps its own ports listens, or will
+   * listen, for the given port.
+   */
   InetSocketAddress mapped(int port) {
     return new InetSocketAddress(TaskAddresses.first(context), onMachine(assigned(), port));
   }
 
   /**
-   * The same text with each {@code host:port} as it is reached from here. In a Compose project,
-   * hosts without a port are replaced, too, and {@code localhost} beside the task is the task.
+   * Returns the text with each {@code host:port} replaced by the address at which the task can
+   * reach it. For a service with Docker Compose semantics whose tasks have their own addresses,
+   * host names without a port are replaced too, and {@code localhost} in an auxiliary command
+   * becomes the task's address.
    *
-   * @param before the name of its variable, or the argument before it
-   * @param beside whether it is for a further command, such as a health check
+   * @param before the name of the variable whose value the text is, or the preceding argument
+   * @param beside whether the text is for an auxiliary command, such as a health check
    */
   String translate(String before, String text, boolean beside) {
     noteLiterals(text);
@@ -105,7 +125,8 @@ final class KnownPorts {
     }
     String reached = HOST_AND_PORT.matcher(text).replaceAll(found -> reached(found, beside));
     if (!project || shared != null) {
-      return reached; // where all share an address, only a port tells tasks apart
+      // If all tasks share one address, a host name without a port cannot be translated.
+      return reached;
     } else if (BEFORE_HOST.matcher(before).matches() && reached.matches(NAME)) {
       reached = address(reached);
     }
@@ -113,12 +134,18 @@ final class KnownPorts {
     return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().get(0)) : reached;
   }
 
-  /** The addresses that texts have given to the task so far, with port 0 for any. */
+  /**
+   * Returns the addresses that have been found so far in the task's arguments and variables. Port 0
+   * stands for any port.
+   */
   Set<InetSocketAddress> given() {
     return Set.copyOf(given);
   }
 
-  /** A number may be a published port, wherever it stands. */
+  /**
+   * Records the loopback addresses and port-like numbers in the text as possible destinations of
+   * the task. Any such number may be a published port, regardless of its context.
+   */
   private void noteLiterals(String text) {
     Matcher found = LITERAL.matcher(text);
     while (found.find()) {
@@ -150,7 +177,10 @@ final class KnownPorts {
     return (shared == null ? addresses.get(0) : "127.0.0.1") + ":" + onMachine(addresses, port);
   }
 
-  /** Such as {@code postgres:16}, in a service of that name. */
+  /**
+   * Returns whether a text that looks like {@code host:port} is really the name and tag of the
+   * task's image, such as {@code postgres:16} in a service named {@code postgres}.
+   */
   private boolean isImage(String text) {
     String image = context.service().task().container().image();
     return image.substring(image.lastIndexOf('/') + 1).matches(Pattern.quote(text) + "(\\D.*)?");
@@ -161,7 +191,11 @@ final class KnownPorts {
     return addresses.size() == 1 ? addresses.get(0).toString() : host;
   }
 
-  /** The address of a service leads to a task only once that is healthy, so not to this one. */
+  /**
+   * Resolves a host name on the task's networks. With Docker Compose semantics, the service's own
+   * aliases resolve to this task, because the service's address would not lead to the task until it
+   * is healthy.
+   */
   private List<Ip> addresses(String host) {
     if (project
         && context.service().task().networks().stream()
@@ -192,7 +226,7 @@ final class KnownPorts {
     }
   }
 
-  /** The task has ended. */
+  /** Releases the task's port mappings after the task has exited. */
   void close() {
     if (shared != null) {
       assigned().forEach(shared::closed);

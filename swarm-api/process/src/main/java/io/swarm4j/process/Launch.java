@@ -28,8 +28,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How processes of one task are started: environment, working directory, session and control group.
- * Blocks; immutable.
+ * Starts the processes of one task: its main process, and auxiliary commands such as health checks
+ * and {@code exec}.
+ *
+ * <p>An instance holds the task's environment variables, working directory and control groups, so
+ * that all of these processes share them. A process has no file system or network of its own, so
+ * container paths and host names in arguments and variables are rewritten to their equivalents on
+ * this machine. Paths and names that are built into the program cannot be rewritten.
+ *
+ * <p>The methods block, and run on the runtime's worker threads. The environment does not change
+ * after construction.
  */
 final class Launch {
   private static final Path NULL_DEVICE = Path.of("/dev/null");
@@ -46,7 +54,10 @@ final class Launch {
   private final MountedTexts ownTexts;
   private final MountedTexts besideTexts;
 
-  /** The variables as placeholders stand for them. */
+  /**
+   * The variable values that replace placeholders such as {@code ${port}} in arguments and
+   * variables.
+   */
   private final Map<String, String> placeholders = new LinkedHashMap<>();
 
   Launch(
@@ -85,7 +96,8 @@ final class Launch {
     String given = all.get("PORT");
     boolean asked = given != null && given.contains("${port}");
     String port = ports.toListenOn(asked ? null : given, extension.hasOwnNetwork());
-    // A program with a network of its own may take its default from that variable's absence.
+    // A Java program from a Compose file may choose its own default port when PORT is absent, so
+    // PORT is not added unless the service or image sets it.
     boolean unasked =
         given == null && extension.hasOwnNetwork() && ComposeProject.includes(context.service());
     if (port != null && !asked && !unasked) {
@@ -115,10 +127,11 @@ final class Launch {
   }
 
   /**
-   * A text as a process of the task gets it.
+   * Rewrites an argument or a variable's value for a process of the task. Replaces the paths of
+   * secrets and mounts, host names, ports and placeholders.
    *
-   * @param before the name of its variable, or the argument before it
-   * @param beside whether it is for a further command, such as a health check
+   * @param before the name of the variable whose value the text is, or the preceding argument
+   * @param beside whether the text is for an auxiliary command, such as a health check
    */
   private String mapped(String before, String text, boolean beside) {
     String local = withSecrets(text);
@@ -139,7 +152,10 @@ final class Launch {
         .toList();
   }
 
-  /** In a script, {@code ${port}} is a variable and no placeholder. */
+  /**
+   * Creates the translator for mounted scripts and configuration files. It does not expand
+   * placeholders, because {@code ${port}} in a script is a shell variable.
+   */
   private MountedTexts mountedTexts(boolean beside) {
     return new MountedTexts(
         spec().mounts(),
@@ -155,17 +171,20 @@ final class Launch {
     return text.replace(FileTarget.SECRETS, folder.secrets() + "/");
   }
 
-  /** Where the task listens on this machine when it listens on a port. */
+  /** Returns the address on this machine that corresponds to the given port of the task. */
   InetSocketAddress own(int port) {
     return extension.hasOwnNetwork() ? ports.mapped(port) : TaskAddresses.own(context, port);
   }
 
-  /** The addresses that the task's arguments and variables name, with port 0 for any. */
+  /**
+   * Returns the addresses that the task's arguments and variables refer to. Port 0 stands for any
+   * port.
+   */
   Set<InetSocketAddress> destinations() {
     return ports.given();
   }
 
-  /** The task has ended, and with it whatever listened. */
+  /** Releases the task's port mappings after the task has exited. */
   void ended() {
     ports.close();
   }
@@ -190,7 +209,10 @@ final class Launch {
     }
   }
 
-  /** The command of the task: the service's words where it has some, else the image's. */
+  /**
+   * Returns the task's command line, rewritten for this machine. The service's command and
+   * arguments override those of the image.
+   */
   List<String> command() {
     List<String> words = new ArrayList<>();
     boolean replaced = !spec().command().isEmpty();
@@ -203,9 +225,10 @@ final class Launch {
   }
 
   /**
-   * Starts the task itself.
+   * Starts the task's main process.
    *
-   * @throws TaskFailure if it cannot be started, with the command in its text
+   * @throws TaskFailure if the process cannot be started, for example because its command or
+   *     working directory does not exist
    */
   Process start() {
     List<String> command = extension.command(command());
@@ -242,9 +265,11 @@ final class Launch {
   }
 
   /**
-   * A further command of the task, with its own session; its streams are pipes.
+   * Prepares an auxiliary command of the task, such as a health check, which runs in its own
+   * session with pipes as its standard streams. Returns an empty optional if the command does not
+   * exist.
    *
-   * @param terminal what it runs on, if the spec asks for one
+   * @param terminal the pseudo-terminal to run the command on, or null for none
    */
   Optional<ProcessBuilder> beside(ExecSpec spec, @Nullable PseudoTerminal terminal) {
     List<String> words = mapped(spec.command(), true);
@@ -270,7 +295,10 @@ final class Launch {
     return builder;
   }
 
-  /** The JDK's own refusal would quote the value. */
+  /**
+   * Sets an environment variable of the process. A value with a NUL character is rejected here,
+   * because the JDK's own exception would quote the value, which may be a secret.
+   */
   private static void set(ProcessBuilder builder, String name, String value) {
     if (value.indexOf('\0') >= 0) {
       throw failed(
@@ -294,7 +322,9 @@ final class Launch {
     return words;
   }
 
-  /** The executable behind a command name, as the task would find it. */
+  /**
+   * Finds the executable for a command name, using the task's working directory and {@code PATH}.
+   */
   private Optional<Path> find(String name) {
     return Executables.find(name, workingDir(), String.valueOf(env.get("PATH")));
   }

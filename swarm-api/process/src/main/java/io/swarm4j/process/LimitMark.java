@@ -7,27 +7,35 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A task's mark as a resource limit, which finds the processes that have left its session and lost
- * their parent and their environment, as daemons do.
+ * Encodes a task's process marker as a resource limit. This makes it possible to find processes
+ * that have left the task's session and have lost their parent and their environment, as daemons
+ * do.
  *
- * <p>Linux does not enforce the limit of the resident set, but hands it down through every fork,
- * exec and change of user, and shows it to all. Setting it needs no privilege.
+ * <p>The limit that is used is the maximum resident set size. Linux does not enforce it, but
+ * preserves it across every fork, exec and change of user, and shows it to all users. Setting it
+ * requires no privileges.
  */
 final class LimitMark {
-  /** Far above any memory, for programs that take the limit as a hint. */
+  /**
+   * The smallest limit that is used as a marker. It is far above any real memory size, because some
+   * programs use the limit as a hint.
+   */
   private static final long LOWEST = 1L << 61;
 
   private final Optional<Path> prlimit =
       Executables.find("prlimit", Path.of("/"), Executables.PATH)
           .filter(any -> ProcFs.residentSetLimit("self").endsWith(" unlimited"));
 
-  /** The limit that stands for a mark. */
+  /** Returns the resource limit, as a decimal number, that encodes the given process marker. */
   static String of(String mark) {
     UUID hash = UUID.nameUUIDFromBytes(mark.getBytes(StandardCharsets.UTF_8));
     return Long.toString(LOWEST | (hash.getLeastSignificantBits() & (LOWEST - 1)));
   }
 
-  /** The words in front of a command that set it; none where that cannot be done. */
+  /**
+   * Returns the {@code prlimit} command prefix that sets the limit for the given marker, or an
+   * empty list if the limit cannot be set on this machine.
+   */
   List<String> words(String mark) {
     return prlimit.map(file -> List.of("" + file, "--rss=" + of(mark) + ":")).orElse(List.of());
   }

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mounted shell scripts and configuration files that the commands of a task name. They have the
- * hosts and paths of a container, as the commands do, so the task gets translated copies.
- * Thread-safe; blocks.
+ * Creates translated copies of the mounted shell scripts and configuration files that a task's
+ * commands refer to. Like the commands themselves, these files contain host names and paths that
+ * are valid only in a container. Thread-safe; methods block on file I/O.
  */
 final class MountedTexts {
   private static final Logger LOG = LoggerFactory.getLogger(MountedTexts.class);
@@ -49,7 +49,10 @@ final class MountedTexts {
     this.translate = translate;
   }
 
-  /** The same word of a command, with the path of a copy for each file that needs one. */
+  /**
+   * Returns the command argument with the path of each mounted {@code .sh} or {@code .conf} file
+   * replaced by the path of its translated copy. A file that needs no translation keeps its path.
+   */
   synchronized String withCopies(String word) {
     return PATH.matcher(word).replaceAll(path -> Matcher.quoteReplacement(copyOf(path.group())));
   }
@@ -57,13 +60,14 @@ final class MountedTexts {
   private String copyOf(String path) {
     Path file = workingDir.resolve(path).normalize();
     if (!copies.containsKey(file)) {
-      copies.put(file, file); // a script may name itself
+      // Register the file first, to avoid endless recursion if a script refers to itself.
+      copies.put(file, file);
       try {
         if (Files.isRegularFile(file) && Files.size(file) <= MAX_BYTES && isMounted(file)) {
           copy(file);
         }
       } catch (CharacterCodingException noText) {
-        // It is used as it is.
+        // The file is not UTF-8 text, so the task uses it unchanged.
       } catch (IOException failure) {
         LOG.warn("names and paths in {} are not replaced: {}", file, failure.toString());
       }
@@ -82,7 +86,11 @@ final class MountedTexts {
     return false;
   }
 
-  /** The copy has links to the neighbours of its original, since scripts look beside themselves. */
+  /**
+   * Writes a translated copy of the file, unless the translation changes nothing. The copy's folder
+   * gets links to the other files in the original's folder, because scripts often refer to files
+   * next to them.
+   */
   private void copy(Path file) throws IOException {
     String original = Files.readString(file, UTF_8);
     String text = withCopies(translate.apply(original));

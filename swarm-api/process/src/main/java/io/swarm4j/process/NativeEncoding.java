@@ -9,28 +9,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The charset in which the JVM passes arguments and variables to a process. It is that of the
- * locale, ASCII where none is set, and the JVM silently replaces what it lacks by {@code ?}.
+ * The charset in which the JVM passes arguments and environment variables to a child process. It is
+ * the charset of the locale, or ASCII if no locale is set. The JVM silently replaces characters
+ * that the charset lacks with {@code ?}.
  */
 record NativeEncoding(Charset charset) {
   static final NativeEncoding OF_THIS_JVM = new NativeEncoding(ofThisJvm());
 
   private static Charset ofThisJvm() {
     if (System.getProperty("os.name", "").startsWith("Windows")) {
-      return UTF_8; // it takes Unicode, whatever the code page
+      return UTF_8; // Windows passes arguments as Unicode, regardless of the code page.
     }
     String property = Runtime.version().feature() < 18 ? "file.encoding" : "sun.jnu.encoding";
     try {
       return Charset.forName(System.getProperty(property, UTF_8.name()));
     } catch (IllegalArgumentException unknown) {
-      return UTF_8; // as the JVM does
+      return UTF_8; // The JVM also falls back to UTF-8.
     }
   }
 
   /**
-   * Refuses what the process would get changed.
+   * Checks that the command and the variables can be passed to a process without corruption.
    *
-   * @throws TaskFailure with the place, but not the value, which can be a secret
+   * @throws TaskFailure if they cannot; the message names the argument or variable but not its
+   *     value, which may be a secret
    */
   void requireEncodable(List<String> command, Map<String, String> env) {
     for (int i = 0; i < command.size(); i++) {

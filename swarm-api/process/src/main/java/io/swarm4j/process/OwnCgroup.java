@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The control group of this JVM in version 2, where a group has either processes or limited groups
- * below it. So the JVM moves into a group of its own, beside those of its tasks. Blocks.
+ * Prepares this JVM's cgroup v2 group to contain the groups of tasks. In version 2, a group can
+ * contain either processes or child groups with limits, but not both. The JVM therefore moves into
+ * a child group, which is a sibling of the tasks' groups. Methods block on file I/O.
  */
 final class OwnCgroup {
   private static final String LEAF = "swarm4j-node";
@@ -21,17 +22,20 @@ final class OwnCgroup {
   private OwnCgroup() {}
 
   /**
-   * The group below which tasks can get theirs; empty if the one of this JVM belongs to others.
+   * Moves this JVM out of its control group if necessary, and returns the group below which the
+   * tasks' groups can be created. Returns an empty optional if the group is not writable, contains
+   * unrelated processes, or is managed by systemd.
    *
-   * @param group where this JVM is
+   * @param group the control group that this JVM is currently in
    */
   static synchronized Optional<Path> vacate(Path group) throws IOException {
     if (group.endsWith(LEAF)) {
-      return Optional.ofNullable(group.getParent()); // by another runtime of this JVM
+      // Another runtime in this JVM has already moved the JVM.
+      return Optional.ofNullable(group.getParent());
     } else if (!Files.isWritable(group)) {
       return Optional.empty();
     } else if (!Files.exists(group.resolve("cgroup.type"))) {
-      return Optional.of(group); // the machine's root may have both
+      return Optional.of(group); // The root group may contain both processes and child groups.
     }
     List<String> present = Files.readAllLines(group.resolve(PROCESSES));
     if (belongsToSystemd(group) || !ownProcesses().containsAll(present)) {
@@ -45,8 +49,9 @@ final class OwnCgroup {
   }
 
   /**
-   * Without {@code Delegate=yes}, systemd takes controllers away again, and stops the whole unit
-   * when a task runs out of memory.
+   * Returns whether the group is a systemd unit without {@code Delegate=yes}. In such a unit,
+   * systemd would disable the controllers again, and would stop the whole unit when a task runs out
+   * of memory.
    */
   private static boolean belongsToSystemd(Path group) throws IOException {
     if (!group.toString().matches(".*\\.(service|scope)")) {

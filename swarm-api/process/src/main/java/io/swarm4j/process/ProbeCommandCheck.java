@@ -14,18 +14,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the probes of a process for which this machine has no command, before the task starts.
+ * Checks, before a task starts, whether the commands and callbacks of its health probes exist on
+ * this node.
  *
- * <p>Of a shell's line only the first command is looked at. Nothing is said of what the task may
- * bring along: a path relative to its working directory, a secret or config, a search path that is
- * made from a template.
+ * <p>For a shell probe, only the first command of the line is checked. A command is not checked if
+ * the task itself may provide it: a relative path, a command of the image, a file in a mount, a
+ * secret or config, or any command if {@code PATH} contains a template.
  */
 final class ProbeCommandCheck {
-  /** A line that begins with a plain word, which is neither an assignment nor a function. */
+  /**
+   * Matches a shell line that begins with a plain command name, rather than with a variable
+   * assignment or a function definition.
+   */
   private static final Pattern FIRST_WORD =
       Pattern.compile("\\s*(?<word>[\\w./+-]+)(?:[\\s;&|<>].*)?", Pattern.DOTALL);
 
-  /** What a POSIX shell does itself, or reads as the begin of something longer. */
+  /** The built-in commands and keywords of a POSIX shell, which need no executable file. */
   private static final Set<String> SHELL_WORDS =
       Set.of(
           ("alias bg break case cd command continue echo eval exec exit export false fg for getopts"
@@ -42,11 +46,11 @@ final class ProbeCommandCheck {
   private final List<Fault> faults = new ArrayList<>();
 
   /**
-   * Of one container.
+   * Creates a check for the probes of one container spec.
    *
-   * @param imageEnv the variables of its image
-   * @param callbacks the checks that its tasks can name
-   * @param ofImage the commands that its image brings along
+   * @param imageEnv the environment variables of the image
+   * @param callbacks the names of the registered health callbacks
+   * @param ofImage the names of the commands that the image provides
    */
   ProbeCommandCheck(
       ContainerSpec spec,

@@ -16,30 +16,40 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What {@code /proc} tells of the processes of this machine; nothing where there is none. */
+/**
+ * Reads information about this machine's processes from {@code /proc}. On a system without {@code
+ * /proc}, most methods return empty results.
+ */
 final class ProcFs {
   private static final Path PROC = Path.of("/proc");
   private static final String MARK = MarkedProcess.VARIABLE + "=";
-  private static final long NANOS_PER_TICK = 10_000_000; // USER_HZ is 100
+  // The kernel reports times in ticks of USER_HZ, which is 100 per second.
+  private static final long NANOS_PER_TICK = 10_000_000;
   private static final Pattern RESIDENT_SET = Pattern.compile("Max resident set +(\\w+) +(\\w+)");
   private static final int PARENT = 1;
   private static final int SESSION = 3;
 
-  /** User and system time of the process, then of the children that it has reaped. */
+  /**
+   * The indexes of the {@code stat} fields that hold the user and system time of a process and of
+   * its reaped children.
+   */
   private static final List<Integer> CPU_TICKS = List.of(11, 12, 13, 14);
 
   private static final int THREADS = 17;
   private static final int START_TICKS = 19;
 
-  /** Signals 32 and 33, which belong to the C library; it has what it starts ignore them. */
+  /**
+   * The mask of signals 32 and 33. The C library reserves them and makes the processes that it
+   * spawns ignore them, so they do not count as ignored signals.
+   */
   private static final long OF_LIBC = 0x1_8000_0000L;
 
   private ProcFs() {}
 
   /**
-   * All processes.
+   * Returns all processes of this machine.
    *
-   * @param marks whether their marks are wanted, which takes longer
+   * @param marks whether to also read each process's task marker, which is slower
    */
   static List<MarkedProcess> processes(boolean marks) {
     return all(
@@ -52,7 +62,7 @@ final class ProcFs {
                 marks ? residentSetLimit("" + pid).split(" ", 2)[0] : ""));
   }
 
-  /** The CPU time of all processes. */
+  /** Returns the CPU time that each process of this machine has used. */
   static List<Accounted> accounts() {
     return all(
         (pid, fields) ->
@@ -77,7 +87,11 @@ final class ProcFs {
     return found;
   }
 
-  /** When a process started, in a form that no other process with its number ever has. */
+  /**
+   * Returns a string that identifies when the process started, or an empty optional if the process
+   * does not exist. The string distinguishes the process from any other process with the same pid,
+   * even after a reboot.
+   */
   static Optional<String> start(long pid) {
     Optional<String[]> stat = stat(pid);
     if (stat.isPresent()) {
@@ -89,18 +103,27 @@ final class ProcFs {
         .map(Object::toString);
   }
 
-  /** The words of a process's command line, each with a zero after it; empty if it has ended. */
+  /**
+   * Returns the command line of a process with a NUL character after each argument, or an empty
+   * string if the process has exited.
+   */
   static String commandLine(long pid) {
     return read(PROC.resolve(pid + "/cmdline"));
   }
 
-  /** The soft and the hard limit of a process's resident set; empty if they are unknown. */
+  /**
+   * Returns the soft and hard limits of a process's resident set size, separated by a space, or an
+   * empty string if they are unknown.
+   */
   static String residentSetLimit(String pid) {
     Matcher line = RESIDENT_SET.matcher(read(PROC.resolve(pid).resolve("limits")));
     return line.find() ? line.group(1) + " " + line.group(2) : "";
   }
 
-  /** The state of each thread of a process, a letter each as {@code ps} has it. */
+  /**
+   * Returns the states of a process's threads, with one letter per thread, as {@code ps} shows
+   * them.
+   */
   static String threadStates(long pid) {
     StringBuilder states = new StringBuilder();
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(PROC.resolve(pid + "/task"))) {
@@ -115,14 +138,14 @@ final class ProcFs {
     return states.toString();
   }
 
-  /** The inodes of the sockets that processes have open. */
+  /** Returns the inode numbers of the sockets that the given processes have open. */
   static Set<String> sockets(List<Long> pids) {
     Set<String> inodes = new HashSet<>();
     for (long pid : pids) {
       try (DirectoryStream<Path> links = Files.newDirectoryStream(PROC.resolve(pid + "/fd"))) {
         links.forEach(link -> socket(link).ifPresent(inodes::add));
       } catch (IOException | DirectoryIteratorException goneOrNotOurs) {
-        // it has none, as far as can be known
+        // The process has exited or belongs to another user, so its sockets are unknown.
       }
     }
     return inodes;
@@ -137,19 +160,25 @@ final class ProcFs {
     }
   }
 
-  /** Memory in use by a process, in bytes. */
+  /** Returns the resident memory of a process in bytes, or 0 if it is unknown. */
   static long residentBytes(long pid) {
     String kilobytes = status(Long.toString(pid), "VmRSS").replaceAll("\\D", "");
     return kilobytes.isEmpty() ? 0 : Long.parseLong(kilobytes) << 10;
   }
 
-  /** Whether this process, and hence what it starts, ignores signals; true if that is unknown. */
+  /**
+   * Returns whether this JVM ignores any signal, which its child processes would inherit. Returns
+   * true if that cannot be determined.
+   */
   static boolean ignoresSignals() {
     String mask = status("self", "SigIgn");
     return mask.isEmpty() || (Long.parseUnsignedLong(mask, 16) & ~OF_LIBC) != 0;
   }
 
-  /** A line of a process's status; empty if there is none. */
+  /**
+   * Returns the value of the named field in {@code /proc/<pid>/status}, or an empty string if there
+   * is no such field.
+   */
   private static String status(String pid, String name) {
     String prefix = name + ":";
     return read(PROC.resolve(pid).resolve("status"))
@@ -160,15 +189,20 @@ final class ProcFs {
         .orElse("");
   }
 
-  /** The fields after the name, of which the first is the state; nothing of one that has ended. */
+  /**
+   * Returns the fields of {@code /proc/<pid>/stat} that follow the command name, starting with the
+   * state. Returns an empty optional if the process has exited.
+   */
   private static Optional<String[]> stat(long pid) {
     String text = read(PROC.resolve(pid + "/stat"));
-    int name = text.lastIndexOf(") "); // the name may hold anything, also parentheses
+    // The command name may contain any character, including parentheses.
+    int name = text.lastIndexOf(") ");
     if (name < 0) {
       return Optional.empty();
     }
     String[] fields = text.substring(name + 2).split(" ");
-    boolean dead = fields[0].equals("Z") || fields[0].equals("X"); // says of its first thread
+    // The state describes only the main thread, so other threads may still be running.
+    boolean dead = fields[0].equals("Z") || fields[0].equals("X");
     return dead && Integer.parseInt(fields[THREADS]) <= 1 ? Optional.empty() : Optional.of(fields);
   }
 
@@ -190,23 +224,27 @@ final class ProcFs {
   }
 
   /**
-   * A process of this machine.
+   * A process of this machine, with the information that is needed to assign it to a task.
    *
-   * @param session its session
-   * @param mark the mark of the task that it belongs to, empty if it has none
-   * @param limit what may be its {@link LimitMark}
+   * @param session the id of the process's session
+   * @param mark the task marker in the process's environment; empty if it has none
+   * @param limit the process's soft limit of the resident set size, which may be a {@link
+   *     LimitMark}
    */
   record MarkedProcess(long pid, long parent, long session, String mark, String limit) {
-    /** The variable whose value is the mark; processes hand it down to those that they start. */
+    /** The environment variable that contains the task marker. Child processes inherit it. */
     static final String VARIABLE = "SWARM_TASK_MARK";
 
-    /** Those that carry a mark, in either form. */
+    /**
+     * Returns a predicate that matches the processes that carry the given task marker, either in
+     * their environment or as a {@link LimitMark}.
+     */
     static Predicate<MarkedProcess> carrying(String mark) {
       String limit = LimitMark.of(mark);
       return process -> process.mark().equals(mark) || process.limit().equals(limit);
     }
   }
 
-  /** A process with the CPU time of itself and of the children that it has reaped. */
+  /** A process with the CPU time that it and its reaped children have used. */
   record Accounted(long pid, long parent, long session, long cpuNanos) {}
 }

@@ -53,13 +53,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A task of the process runtime. */
+/**
+ * A task of the {@link ProcessRuntime}: an operating system process together with all of its
+ * descendants.
+ *
+ * <p>An instance owns the task's folders, log, control groups and main process. The lifecycle steps
+ * that {@link SteppedContainer} defines run on the runtime's event loop and pass all blocking work
+ * to worker threads, which is why the mutable fields are volatile.
+ *
+ * <p>The task ends when its main process exits, and any remaining processes are then killed. Unlike
+ * a real container, the task shares the host's file system and network stack, so {@link Launch}
+ * rewrites the paths and addresses in its command.
+ */
 final class ProcessContainer extends SteppedContainer {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final long LAST_SAMPLE_MILLIS = 2_000;
-  private static final long FENCED_SAMPLE_MILLIS = 20; // its successor counts on its end
+  // A fenced slot must never run two tasks at once, so the last usage sample must not delay
+  // stopping its task.
+  private static final long FENCED_SAMPLE_MILLIS = 20;
   private static final int MAX_POLLS = 400;
 
   private static final Duration FIRST_PORT_INTERVAL = Duration.ofMillis(50);
@@ -128,7 +141,10 @@ final class ProcessContainer extends SteppedContainer {
     return work.call(this::launch).thenCompose(status -> begun(status, MAX_POLLS));
   }
 
-  /** Waits for the moment from which on the task hears signals. */
+  /**
+   * Returns a stage that completes once the new process has reset its signal handling and can
+   * receive signals, or after {@code looks} polls.
+   */
   private CompletionStage<ContainerStatus> begun(ContainerStatus status, int looks) {
     if (looks == 0 || runtime.freshStart().isOver(status.pid())) {
       return CompletableFuture.completedFuture(status);
@@ -169,7 +185,11 @@ final class ProcessContainer extends SteppedContainer {
         task().toString(), started.pid(), null, List.copyOf(ports), TaskAddresses.routed(context));
   }
 
-  /** A process cannot look names up, so it calls what it was given, or has learned from peers. */
+  /**
+   * Returns the addresses that the task may connect to, for fault injection. A native process
+   * cannot resolve swarm names, so these are the addresses in its arguments and variables, and
+   * those to which it is currently connected.
+   */
   private Set<InetSocketAddress> destinations(Launch plan, Process leader) {
     Set<InetSocketAddress> all = new HashSet<>(plan.destinations());
     if (leader.isAlive()) {
@@ -307,7 +327,11 @@ final class ProcessContainer extends SteppedContainer {
     }
   }
 
-  /** A file for Compose need not declare ports, and a command does not tell them. */
+  /**
+   * Returns whether the task's listening ports must be discovered by polling. A Compose file need
+   * not declare ports, and a native process does not report them. Polling works only if the task
+   * has its own address.
+   */
   private boolean findsPorts() {
     return ComposeProject.includes(context.service())
         && !extension.hasOwnNetwork()
@@ -315,7 +339,10 @@ final class ProcessContainer extends SteppedContainer {
         && !TaskAddresses.first(context).getHostAddress().equals("127.0.0.1");
   }
 
-  /** Looks, ever more rarely, until the task listens. On the loop. */
+  /**
+   * Polls at growing intervals until the task listens on at least one port, and then passes the
+   * ports to {@code opened}. Runs on the event loop.
+   */
   private void findPorts(Consumer<Integer> opened, Duration pause) {
     if (!isRunning()) {
       return;
@@ -419,7 +446,10 @@ final class ProcessContainer extends SteppedContainer {
     return beside(plan).start(spec, streams, loop());
   }
 
-  /** Input goes to the task's own, which stays open for the next who attaches. */
+  /**
+   * Attaches to the task. If the service keeps standard input open, the client's input is copied to
+   * the main process, whose input remains open for the next client that attaches.
+   */
   @Override
   public Interaction attach(ExecStreams streams) {
     Process leader = process;
@@ -485,7 +515,10 @@ final class ProcessContainer extends SteppedContainer {
         : runtime.meter().measure(leader).thenApply(lastUsage::note);
   }
 
-  /** The kernel forgets the figures with the process. Blocks. */
+  /**
+   * Takes a last sample of the task's resource usage, because the kernel discards these figures
+   * when the process exits. Blocks for a limited time.
+   */
   private void sampleBeforeEnd() {
     try {
       long limit = context.service().isFenced() ? FENCED_SAMPLE_MILLIS : LAST_SAMPLE_MILLIS;

@@ -15,15 +15,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands by image name. Immutable.
+ * An immutable registry that maps image names to the commands that a {@link ProcessRuntime} runs
+ * for them.
  *
- * <p>{@code web} and {@code web:latest} are the same image; any other tag is an image of its own.
+ * <pre>{@code
+ * ProcessImages images =
+ *     ProcessImages.builder()
+ *         .image("sleeper", "sleep", "3600")
+ *         .image("web:1", List.of("/opt/web/server"), image -> image.expose(8080))
+ *         .build();
+ * }</pre>
+ *
+ * <p>{@code web} and {@code web:latest} name the same image. Any other tag names a different image.
  */
 public final class ProcessImages {
-  /** The image whose command stands in the service. */
+  /**
+   * The name of the built-in image that has no command of its own and runs the command that the
+   * service specifies.
+   */
   public static final String DIRECT = "process";
 
-  /** Nothing but {@link #DIRECT}. */
+  /** A registry that contains only the built-in image {@link #DIRECT}. */
   public static final ProcessImages NONE = builder().build();
 
   private final Map<String, Entry> entries;
@@ -32,12 +44,12 @@ public final class ProcessImages {
     this.entries = Collections.unmodifiableMap(new TreeMap<>(entries));
   }
 
-  /** Starts from {@link #NONE}. */
+  /** Returns a builder that initially contains only the built-in image {@link #DIRECT}. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The registered names, with their tags, in order. */
+  /** Returns the names of the registered images, including their tags, in alphabetical order. */
   public List<String> names() {
     return List.copyOf(entries.keySet());
   }
@@ -52,7 +64,10 @@ public final class ProcessImages {
     return entries.get(ImageNames.normalized(reference));
   }
 
-  /** One image; a direct one has no command. */
+  /**
+   * The definition of one image. The command is empty if the image takes its command from the
+   * service.
+   */
   record Entry(
       List<String> command,
       List<String> args,
@@ -66,7 +81,7 @@ public final class ProcessImages {
     }
   }
 
-  /** Collects images. */
+  /** A builder for {@link ProcessImages}. Not thread-safe. */
   public static final class Builder {
     private final Map<String, Entry> entries = new TreeMap<>();
 
@@ -74,26 +89,34 @@ public final class ProcessImages {
       alias(DIRECT);
     }
 
-    /** Registers a further name for the image whose command stands in the service. */
+    /**
+     * Registers an image that, like {@link ProcessImages#DIRECT}, runs the command that the service
+     * specifies.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or already registered
+     */
     public Builder alias(String name) {
       return add(name, new ImageBuilder(List.of()));
     }
 
     /**
-     * Registers a command under an image name.
+     * Registers an image that runs the given command.
      *
-     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or taken
+     * @param command the executable and its first arguments
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or already registered,
+     *     or if the command is empty
      */
     public Builder image(String name, String... command) {
       return image(name, List.of(command), image -> {});
     }
 
     /**
-     * Registers a command under an image name.
+     * Registers an image that runs the given command and has further settings.
      *
-     * @param command the program and its first arguments
-     * @param more adds environment, ports and the like
-     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or taken
+     * @param command the executable and its first arguments
+     * @param more configures the image's other settings, such as environment variables and ports
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or already registered,
+     *     or if the command is empty
      */
     public Builder image(String name, List<String> command, Consumer<ImageBuilder> more) {
       Check.of("ProcessImages")
@@ -105,7 +128,7 @@ public final class ProcessImages {
     }
 
     private Builder add(String name, ImageBuilder image) {
-      ContainerSpec.of(name); // refuses what no service could refer to
+      ContainerSpec.of(name); // This call rejects a name that is not a valid image reference.
       Entry before = entries.putIfAbsent(ImageNames.normalized(name), image.build());
       Check.of("ProcessImages")
           .that(before == null, Fault.Code.DUPLICATE, "image", name, "each image once")
@@ -113,13 +136,16 @@ public final class ProcessImages {
       return this;
     }
 
-    /** What was registered so far. */
+    /** Returns an immutable registry of the images that have been registered so far. */
     public ProcessImages build() {
       return new ProcessImages(entries);
     }
   }
 
-  /** What an image brings along besides its command. */
+  /**
+   * Configures the optional settings of an image, such as its default arguments, environment
+   * variables and ports.
+   */
   public static final class ImageBuilder {
     private final List<String> command;
     private final Map<String, String> env = new TreeMap<>();
@@ -133,25 +159,31 @@ public final class ProcessImages {
       this.command = List.copyOf(command);
     }
 
-    /** Arguments of services that give none. */
+    /**
+     * Sets the default arguments, which are used if the service specifies neither arguments nor a
+     * command. By default there are none.
+     */
     public ImageBuilder args(String... defaults) {
       args = List.of(defaults);
       return this;
     }
 
-    /** A variable of services that do not set it. */
+    /** Sets the default value of an environment variable, which the service can override. */
     public ImageBuilder env(String name, String value) {
       env.put(name, value);
       return this;
     }
 
-    /** Working directory of services that name none. */
+    /**
+     * Sets the working directory that is used if the service specifies none. By default, each task
+     * has its own empty folder.
+     */
     public ImageBuilder workingDir(String path) {
       workingDir = path;
       return this;
     }
 
-    /** Declares TCP ports that the program listens on. */
+    /** Declares TCP ports on which the program listens. By default, no ports are declared. */
     public ImageBuilder expose(int... tcpPorts) {
       for (int port : tcpPorts) {
         ports.add(port);
@@ -159,13 +191,19 @@ public final class ProcessImages {
       return this;
     }
 
-    /** The signal that asks the program to end; by default SIGTERM. */
+    /**
+     * Sets the signal that requests the program to stop, unless the service specifies another
+     * signal. The default is {@code SIGTERM}.
+     */
     public ImageBuilder stopSignal(String signal) {
       stopSignal = signal;
       return this;
     }
 
-    /** The health check of services that say nothing about health. */
+    /**
+     * Sets the health check that is used if the service does not define one. By default there is
+     * none.
+     */
     public ImageBuilder health(HealthCheck check) {
       health = check;
       return this;

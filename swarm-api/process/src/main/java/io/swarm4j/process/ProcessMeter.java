@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the processes of tasks. Questions that arrive together share one pass over the process
- * table. Thread-safe.
+ * Measures the CPU time, memory and process count of tasks. Concurrent requests share one scan of
+ * the process table. Thread-safe.
  */
 final class ProcessMeter {
   private final BlockingWork work;
@@ -29,13 +29,14 @@ final class ProcessMeter {
   }
 
   /**
-   * What a process, its descendants and its session use, with the children that they have reaped.
+   * Measures the combined resource usage of a process, its descendants and the other members of its
+   * session. The CPU time includes that of their reaped children.
    */
   CompletableFuture<Usage> measure(Process leader) {
     return table().thenApply(table -> table.isEmpty() ? portably(leader) : table.of(leader));
   }
 
-  /** A pass that begins after this call. */
+  /** Returns the result of a scan of the process table that begins after this call. */
   private synchronized CompletableFuture<Table> table() {
     if (next == null || next.isDone()) {
       next = running.exceptionally(failure -> null).thenCompose(done -> work.call(this::read));
@@ -66,7 +67,9 @@ final class ProcessMeter {
   private static final class Table {
     private final Map<Long, Accounted> byPid = new HashMap<>();
 
-    /** For each process, its children and the members of the session that it leads. */
+    /**
+     * Maps each pid to the pids of its children and of the members of the session that it leads.
+     */
     private final Map<Long, List<Long>> below = new HashMap<>();
 
     Table(List<Accounted> all) {

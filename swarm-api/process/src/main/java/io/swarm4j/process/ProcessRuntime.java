@@ -40,17 +40,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks as processes of this machine; see the package for what they find there.
+ * A runtime that runs tasks as operating system processes on this machine. It needs neither Docker
+ * nor root privileges.
  *
- * <p>A task is its first process and all that this one starts: when it ends, they are killed, and
- * if this JVM crashes, {@link #recover} kills them in its next life. Limits of memory, CPU and
- * processes need a control group that this JVM has for itself; without one they are not enforced,
- * which the log says once and the node's label {@code swarm4j.limits} always ({@code none}, {@code
- * v1} or {@code v2}). Works without root. What a process cannot be given, such as a user of its
- * own, is refused.
+ * <pre>{@code
+ * ProcessImages images = ProcessImages.builder().image("sleeper", "sleep", "3600").build();
+ * Swarm swarm =
+ *     Swarm.builder()
+ *         .runtime(
+ *             (node, time, loop) ->
+ *                 ProcessRuntime.builder(time, Path.of("run", node.name())).images(images).build())
+ *         .start();
+ * }</pre>
+ *
+ * <p>A task consists of its main process and all of that process's descendants, which are killed
+ * when the main process exits. If this JVM crashes, {@link #recover} kills the remaining processes
+ * after the restart. The package documentation lists the variables and folders that a task gets.
+ *
+ * <p>Processes are not isolated as containers are. A task with a setting that a process cannot
+ * have, such as a different user, is rejected. Limits of memory, CPU and process count are enforced
+ * only if this JVM has a writable control group of its own. Otherwise the runtime logs one warning
+ * and runs the tasks without limits. The node's engine label {@link #LIMITS_LABEL} shows which case
+ * applies.
+ *
+ * <p>The runtime owns its data folder, an event loop, and worker threads for blocking calls. It is
+ * thread-safe.
  */
 public final class ProcessRuntime implements Runtime {
-  /** The engine label that says how limits are enforced. */
+  /**
+   * The engine label of a node that shows how resource limits are enforced. Its value is {@code v1}
+   * or {@code v2} for the version of control groups, or {@code none} if limits are not enforced.
+   */
   public static final String LIMITS_LABEL = "swarm4j.limits";
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcessRuntime.class);
@@ -98,10 +118,11 @@ public final class ProcessRuntime implements Runtime {
   }
 
   /**
-   * Starts from the defaults.
+   * Returns a builder for a process runtime with the default options.
    *
-   * @param time real time: processes do not wait
-   * @param directory the folder of this runtime, and of no other at the same time
+   * @param time the source of time and threads, which must use real time because processes cannot
+   *     run on virtual time
+   * @param directory the runtime's data folder, which no other runtime may use at the same time
    */
   public static Builder builder(Time time, Path directory) {
     return new Builder(time, directory);
@@ -156,7 +177,10 @@ public final class ProcessRuntime implements Runtime {
     return new VolumeFolders(data.volumes(), work);
   }
 
-  /** Ends what a previous incarnation has left behind; nothing is taken over. */
+  /**
+   * Kills the processes and deletes the task folders that a previous run of this runtime has left
+   * behind. No task is taken over, so the resulting list is always empty.
+   */
   @Override
   public CompletionStage<List<Container>> recover() {
     return work.call(
@@ -212,7 +236,11 @@ public final class ProcessRuntime implements Runtime {
     return callbacks.get(name);
   }
 
-  /** The control group that enforces a task's limits, if it has any and this can be done. */
+  /**
+   * Creates the control groups that enforce a task's limits. Returns an empty optional if the task
+   * has no limit that can be enforced. Logs a warning the first time that a limit cannot be
+   * enforced.
+   */
   Optional<TaskCgroup> limits(String task, ResourceRequirements wanted) throws IOException {
     if (!cgroups.canEnforce(wanted) && warned.compareAndSet(false, true)) {
       LOG.warn(
@@ -226,12 +254,12 @@ public final class ProcessRuntime implements Runtime {
     containers.remove(container);
   }
 
-  /** Options of a process runtime. */
+  /** A builder for a {@link ProcessRuntime}. Not thread-safe. */
   public static final class Builder {
-    /** Size of a log file unless {@link #logRotation} says otherwise: 10 MiB. */
+    /** The default size at which a task's log file is rotated, 10 MiB. See {@link #logRotation}. */
     public static final long DEFAULT_LOG_FILE_BYTES = 10L << 20;
 
-    /** Number of log files per task unless {@link #logRotation} says otherwise. */
+    /** The default number of log files that are kept for each task. See {@link #logRotation}. */
     public static final int DEFAULT_LOG_FILES = 3;
 
     private final Time time;
@@ -248,22 +276,29 @@ public final class ProcessRuntime implements Runtime {
       this.directory = directory;
     }
 
-    /** The images that can be run; by default only {@link ProcessImages#DIRECT}. */
+    /**
+     * Sets the images that the runtime can run. By default, only {@link ProcessImages#DIRECT} is
+     * available.
+     */
     public Builder images(ProcessImages registered) {
       images = registered;
       return this;
     }
 
-    /** What the node says of itself; by default the facts of this machine. */
+    /**
+     * Sets the description, such as the platform and resources, that the node reports to the
+     * managers. By default, it is detected from this machine.
+     */
     public Builder description(NodeDescription said) {
       description = said;
       return this;
     }
 
     /**
-     * Extends the runtime, which then has no image but those given.
+     * Installs an extension that changes how tasks are run. The runtime then offers only the images
+     * that are passed to {@link #images}, without {@link ProcessImages#DIRECT}.
      *
-     * @deprecated only for other parts of this library
+     * @deprecated This method is intended only for other Swarm4J modules.
      */
     @Deprecated(since = "0.4.0")
     public Builder extension(ProcessExtension added) {
@@ -271,17 +306,21 @@ public final class ProcessRuntime implements Runtime {
       return this;
     }
 
-    /** Adds a check that callback probes of all tasks can name. */
+    /**
+     * Registers a health check under a name, by which the callback probe of any task can refer to
+     * it. By default, no callbacks are registered.
+     */
     public Builder callback(String name, HealthCallback callback) {
       callbacks.put(name, callback);
       return this;
     }
 
     /**
-     * How much output is kept per task.
+     * Sets how much output is kept for each task. The default is three files of 10 MiB each.
      *
-     * @param fileBytes size from which on a new file is begun
-     * @param files how many files are kept
+     * @param fileBytes the size in bytes at which a new log file is started
+     * @param files the number of log files to keep
+     * @throws io.swarm4j.model.InvalidSpecException if either argument is not positive
      */
     public Builder logRotation(long fileBytes, int files) {
       Check.of("logRotation")
@@ -294,9 +333,10 @@ public final class ProcessRuntime implements Runtime {
     }
 
     /**
-     * Starts the runtime.
+     * Creates and starts the runtime, which locks its data folder until it is closed.
      *
-     * @throws UnavailableException if another runtime uses the folder, or it cannot be written
+     * @throws UnavailableException if another runtime uses the folder, or if the folder cannot be
+     *     written
      */
     public ProcessRuntime build() {
       DataDirectory data = DataDirectory.open(directory);

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signals tasks with all processes that they have started, also those that left their group.
+ * Finds and signals all processes of a task, including those that have left its process group.
  *
- * <p>A task's first process leads a session of its own. A process that leaves that session is still
- * found by its parent, by the task's mark in its environment, or by its {@link LimitMark}. Without
- * {@code /proc}, only the group and the descendants of the first process are. Blocks; thread-safe.
+ * <p>The task's main process leads its own session. A process that leaves that session is still
+ * found through its parent, through the task marker in its environment, or through its {@link
+ * LimitMark}. On a system without {@code /proc}, only the process group and the descendants of the
+ * main process are found. Thread-safe; methods block.
  */
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);
@@ -34,7 +35,11 @@ final class ProcessTree {
   private static final int MAX_ROUNDS = 24;
   private static final int MAX_FREEZE_ROUNDS = 200;
 
-  /** Rounds without a wait: most processes are dead by the time of the next look. */
+  /**
+   * The number of initial rounds in which {@link #killAll} rescans without waiting, because most
+   * killed processes are gone by the next scan. During these rounds, {@link #freeze} also insists
+   * that every thread has actually stopped.
+   */
   private static final int QUICK_ROUNDS = 4;
 
   private static final String OTHER_USER = "; they may belong to another user";
@@ -44,7 +49,11 @@ final class ProcessTree {
   private long scannedFor;
   private List<MarkedProcess> scanned = List.of();
 
-  /** Sends a signal, such as {@code TERM}, to a session's first group, or else to its leader. */
+  /**
+   * Sends a signal, such as {@code TERM}, to the process group of {@code leader}, or to that
+   * process alone if it leads no group. If the signal cannot be sent, terminates the process and
+   * its descendants instead.
+   */
   void signal(Process leader, String signal) {
     String pid = Long.toString(leader.pid());
     String script = "kill -s \"$1\" -- \"-$2\" 2>/dev/null || kill -s \"$1\" \"$2\"";
@@ -68,35 +77,40 @@ final class ProcessTree {
     }
   }
 
-  /** The name without its prefix. */
+  /** Returns the name of a signal in upper case and without the prefix {@code SIG}. */
   static String plain(String signal) {
     String upper = signal.toUpperCase(Locale.ROOT);
     return upper.startsWith("SIG") ? upper.substring("SIG".length()) : upper;
   }
 
   /**
-   * Suspends all processes of a task, and returns when they stand still.
+   * Suspends all processes of a task, and returns when they have stopped running.
    *
-   * @throws IOException if some do not
+   * @throws IOException if some processes cannot be suspended
    */
   void freeze(Process leader, String mark) throws IOException {
     List<Long> running = List.of();
     boolean confirmed = false;
     for (int round = 0; round < MAX_FREEZE_ROUNDS; round++) {
-      // A thread that waits in the kernel, as for a child of vfork, stops before it runs again.
+      // In later rounds, accept threads in uninterruptible sleep (state D), such as one that waits
+      // for a vfork child. Such a thread stops before it runs again.
       String still = round < QUICK_ROUNDS ? "[TtZX]*" : "[TtZXD]*";
       List<Long> members = members(leader, mark);
       running = members.stream().filter(pid -> !ProcFs.threadStates(pid).matches(still)).toList();
       if (running.isEmpty() && confirmed) {
         return;
       }
-      confirmed = running.isEmpty(); // the next look finds what was forked during this one
+      // Confirm with one more scan, which finds processes that were forked during this one.
+      confirmed = running.isEmpty();
       send("STOP", confirmed ? members : running);
     }
     throw new IOException("the processes " + running + " cannot be suspended" + OTHER_USER);
   }
 
-  /** Lets all processes of a task continue, children first: a parent may react to their state. */
+  /**
+   * Resumes all processes of a task. Children are resumed first, because a parent may react to a
+   * stopped child.
+   */
   void thaw(Process leader, String mark) throws IOException {
     List<Long> members = new ArrayList<>(members(leader, mark));
     Collections.reverse(members);
@@ -107,7 +121,7 @@ final class ProcessTree {
     if (!pids.isEmpty()) {
       List<String> words = new ArrayList<>(List.of("sh", "-c", "kill \"$@\"", "sh", "-s", signal));
       pids.forEach(pid -> words.add(pid.toString()));
-      // It also fails for processes that have just ended, so callers look at the effect.
+      // The exit code is ignored, because kill also fails for a process that has just exited.
       Subprocess.run(
           new ProcessBuilder(words).redirectErrorStream(true),
           "",
@@ -115,7 +129,7 @@ final class ProcessTree {
     }
   }
 
-  /** The processes of a task, each before its children. */
+  /** Returns the pids of all processes of a task, with each parent before its children. */
   List<Long> members(Process leader, String mark) {
     List<MarkedProcess> all = scan();
     if (all.isEmpty()) {
@@ -131,7 +145,11 @@ final class ProcessTree {
     return MarkedProcess.carrying(mark).or(process -> process.session() == leader);
   }
 
-  /** Those that match, their descendants, and the sessions that they lead. */
+  /**
+   * Returns the pids of the processes that match the condition, of their descendants, and of the
+   * members of the sessions that they lead. Parents come before their children, and this JVM is
+   * never included.
+   */
   private static List<Long> withDescendants(
       List<MarkedProcess> all, Predicate<MarkedProcess> condition) {
     long self = ProcessHandle.current().pid();
@@ -159,7 +177,7 @@ final class ProcessTree {
   /**
    * Kills all processes of a task, and returns when none is left.
    *
-   * @throws IOException if some are
+   * @throws IOException if some processes cannot be killed
    */
   void kill(Process leader, String mark) throws IOException {
     List<ProcessHandle> members = handles(members(leader, mark));
@@ -178,16 +196,19 @@ final class ProcessTree {
   }
 
   /**
-   * Kills what is left of a task whose first process has just ended.
+   * Kills the remaining processes of a task whose main process has just exited.
    *
-   * @param leader the number that this process had
-   * @return whether anything was left
+   * @param leader the pid that the main process had
+   * @return whether there were any remaining processes
    */
   boolean killRemains(long leader, String mark) {
     return killAll(ofTask(leader, mark));
   }
 
-  /** Kills all that match, with all that they have started; returns whether there were any. */
+  /**
+   * Kills all processes that match the condition, together with their descendants, and returns
+   * whether there were any.
+   */
   boolean killAll(Predicate<MarkedProcess> condition) {
     for (int round = 0; round < MAX_ROUNDS; round++) {
       List<Long> left = withDescendants(scan(), condition);
@@ -208,7 +229,11 @@ final class ProcessTree {
     return pids.stream().flatMap(pid -> ProcessHandle.of(pid).stream()).toList();
   }
 
-  /** Java takes 300 ms to notice the end of a process that is not its child, if it is reaped. */
+  /**
+   * Waits up to one second for the processes to exit. This is slow, because the JDK takes 300 ms to
+   * notice the exit of a process that is not its own child, and notices it only after the process
+   * has been reaped.
+   */
   private static void awaitEnd(List<ProcessHandle> handles) {
     try {
       CompletableFuture.allOf(
@@ -221,7 +246,10 @@ final class ProcessTree {
     }
   }
 
-  /** All processes, as they were at some time after the call; callers at once share one look. */
+  /**
+   * Returns all processes of this machine from a scan that began after this call. Concurrent
+   * callers share one scan.
+   */
   private List<MarkedProcess> scan() {
     long mine = asked.incrementAndGet();
     synchronized (scanning) {

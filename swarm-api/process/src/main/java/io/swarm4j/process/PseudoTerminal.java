@@ -17,11 +17,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a command a terminal of its own, which the JDK cannot: by the {@code script} of util-linux.
- * All methods block.
+ * Runs a command on a pseudo-terminal by means of the {@code script} command of util-linux, because
+ * the JDK cannot create terminals. Methods may block.
  */
 final class PseudoTerminal {
-  /** From there on it can be told to echo what is typed, though its own input is a pipe. */
+  /**
+   * The oldest supported minor version of util-linux 2. From this version on, {@code script} can
+   * echo the input even though its own input is a pipe.
+   */
   private static final int OLDEST_MINOR = 35;
 
   private static final Pattern VERSION = Pattern.compile("util-linux (\\d+)\\.(\\d+)");
@@ -36,9 +39,9 @@ final class PseudoTerminal {
   }
 
   /**
-   * Looks for the means.
+   * Finds a suitable {@code script} command on this machine.
    *
-   * @throws TaskFailure if this machine has none
+   * @throws TaskFailure if there is none
    */
   static PseudoTerminal ofThisMachine() throws IOException, InterruptedException {
     for (String folder : List.of("/usr/bin", "/bin", "/usr/local/bin")) {
@@ -54,7 +57,10 @@ final class PseudoTerminal {
     throw new TaskFailure(new Reason.StartFailed(text), text);
   }
 
-  /** Whether {@code script} is one that says this of its version. */
+  /**
+   * Returns whether the given output of {@code script --version} indicates util-linux 2.35 or
+   * later.
+   */
   static boolean isFit(String version) {
     Matcher found = VERSION.matcher(version);
     return found.find()
@@ -62,7 +68,12 @@ final class PseudoTerminal {
             || Integer.parseInt(found.group(2)) >= OLDEST_MINOR);
   }
 
-  /** The command on a terminal; its exit code is that of what is wrapped. */
+  /**
+   * Returns a command line that runs {@code command} on a new terminal and exits with that
+   * command's exit code.
+   *
+   * @param size the initial size of the terminal, or null for 80 columns and 24 rows
+   */
   List<String> wrap(List<String> command, @Nullable TerminalSize size) {
     TerminalSize first = size == null ? USUAL : size;
     String line =
@@ -80,10 +91,10 @@ final class PseudoTerminal {
   }
 
   /**
-   * Tells the terminal its size, and with it the command.
+   * Resizes the terminal of a running command, which also notifies the command.
    *
-   * @param wrapped what was started by {@link #wrap}
-   * @return false if the terminal is not there yet
+   * @param wrapped a process that was started with a command line from {@link #wrap}
+   * @return false if the terminal does not exist yet
    */
   static boolean resize(Process wrapped, TerminalSize size)
       throws IOException, InterruptedException {

@@ -23,11 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a task's output in files, of which the oldest is deleted when there are too many.
+ * Stores a task's output in rotating files, and deletes the oldest file when there are too many.
  *
- * <p>A line of a file is {@code 2026-01-01T00:00:00.123456789Z stdout F text}, the form in which
- * other container runtimes write them, so that the usual tools read it. The position of a line is
- * the number of bytes written before it; a file is named after its first position.
+ * <p>Each line has the form {@code 2026-01-01T00:00:00.123456789Z stdout F text}. Other container
+ * runtimes use the same format, so common log tools can read it. The position of a line is the
+ * total number of bytes that were written before it, and each file is named after the position of
+ * its first line.
  */
 final class RotatingLog implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(RotatingLog.class);
@@ -43,11 +44,11 @@ final class RotatingLog implements LogStorage {
   private boolean broken;
 
   /**
-   * Empty.
+   * Creates an empty log.
    *
-   * @param folder where the files stand; made when it is needed
-   * @param mostBytes size from which on a new file is begun
-   * @param mostFiles how many files are kept
+   * @param folder the folder of the log files, which is created on the first write
+   * @param mostBytes the size in bytes at which a new file is started
+   * @param mostFiles the number of files to keep
    */
   RotatingLog(Path folder, long mostBytes, int mostFiles) {
     this.folder = folder;
@@ -121,11 +122,12 @@ final class RotatingLog implements LogStorage {
     long end = following == null ? next : following;
     try (FileChannel channel = FileChannel.open(file.getValue(), StandardOpenOption.READ)) {
       Batch batch = new Batch(List.of(), from);
-      for (long size = CHUNK; batch.lines().isEmpty(); size *= 2) { // until a whole line is in it
+      // Double the chunk size until the chunk contains a whole line.
+      for (long size = CHUNK; batch.lines().isEmpty(); size *= 2) {
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(size, end - from));
         while (chunk.hasRemaining()
             && channel.read(chunk, from - file.getKey() + chunk.position()) > 0) {
-          // until the chunk is full
+          // Keep reading until the chunk is full or the file ends.
         }
         batch = decode(chunk.array(), chunk.position(), from);
         if (size >= end - from) {
@@ -163,7 +165,7 @@ final class RotatingLog implements LogStorage {
     return new LogLine(at, stream, line);
   }
 
-  /** Closes the files; the owner of the folder deletes them. */
+  /** Closes the log. The files are not deleted here, but together with the task's folder. */
   @Override
   public synchronized void close() {
     closed = true;

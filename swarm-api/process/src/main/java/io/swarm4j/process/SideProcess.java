@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs commands beside a task, for {@code exec} and for probes. Blocks; an interruption ends it.
+ * Runs auxiliary commands in the environment of a task, for {@code exec} and for health probes.
+ * Interrupting the thread that waits for a command kills the command.
  */
 final class SideProcess {
   private static final int NOT_FOUND = 127;
@@ -33,7 +34,11 @@ final class SideProcess {
   private final ProcessTree tree;
   private final BlockingWork work;
 
-  /** Beside the task that was launched with that first process. */
+  /**
+   * Creates a runner for the auxiliary commands of one task.
+   *
+   * @param leader the task's main process
+   */
   SideProcess(Launch launch, Process leader, ProcessTree tree, BlockingWork work) {
     this.launch = launch;
     this.leader = leader;
@@ -42,9 +47,9 @@ final class SideProcess {
   }
 
   /**
-   * Starts a command on a thread of its own. Does not block.
+   * Starts a command on a worker thread and returns without blocking.
    *
-   * @param loop on which new sizes of its terminal wait for that terminal
+   * @param loop the loop on which a resize is retried until the command's terminal exists
    */
   Interaction start(ExecSpec spec, ExecStreams streams, Loop loop) {
     TerminalWindow window = new TerminalWindow(loop, work);
@@ -53,7 +58,7 @@ final class SideProcess {
     return Interaction.of(code.minimalCompletionStage(), window::resize, end);
   }
 
-  /** Runs a command; its exit code, 127 if there is no such command. */
+  /** Runs a command and returns its exit code, or 127 if the command does not exist. */
   private int run(ExecSpec spec, ExecStreams streams, Consumer<Process> started)
       throws IOException, InterruptedException {
     List<String> command = spec.command();
@@ -67,7 +72,8 @@ final class SideProcess {
     }
     Process process = builder.get().start();
     if (!leader.isAlive()) {
-      end(process); // those who killed what was left of the task may have come too early for it
+      // The task has exited, and its cleanup may have run before this process existed.
+      end(process);
     }
     if (terminal != null) {
       started.accept(process);
@@ -91,12 +97,14 @@ final class SideProcess {
   }
 
   private void end(Process process) {
-    List<ProcessHandle> below = process.descendants().toList(); // a terminal is a session, too
+    // The descendants are killed separately, because a command on a terminal runs in another
+    // session.
+    List<ProcessHandle> below = process.descendants().toList();
     tree.signal(process, "KILL");
     below.forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** Runs a command as a health probe. */
+  /** Runs a command as a health probe, which succeeds if the command exits with code 0. */
   ProbeResult probe(List<String> command, UnaryOperator<String> redact)
       throws IOException, InterruptedException {
     ProbeOutput output = new ProbeOutput();
@@ -121,11 +129,11 @@ final class SideProcess {
     try (to) {
       copyInput(from, to);
     } catch (IOException ended) {
-      // it reads no more, which is its right
+      // The process no longer reads its input, which is not an error.
     }
   }
 
-  /** Passes input on until there is no more, or the process no longer reads it. */
+  /** Copies input to a process until the input ends or the process stops reading it. */
   static void copyInput(InputStream from, OutputStream to) {
     try {
       byte[] chunk = new byte[8192];
@@ -134,7 +142,7 @@ final class SideProcess {
         to.flush();
       }
     } catch (IOException ended) {
-      // as if all had been read
+      // Treat a closed stream like the end of the input.
     }
   }
 }

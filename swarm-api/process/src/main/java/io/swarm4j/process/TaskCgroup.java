@@ -7,7 +7,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The control groups of one task, one folder per controller or one for all. Blocks. */
+/**
+ * The control groups of one task. There is one folder per controller in cgroup v1, and a single
+ * folder in cgroup v2. Methods block on file I/O.
+ */
 record TaskCgroup(List<Path> folders) {
   private static final Logger LOG = LoggerFactory.getLogger(TaskCgroup.class);
   private static final int MAX_TRIES = 50;
@@ -16,19 +19,22 @@ record TaskCgroup(List<Path> folders) {
     folders = List.copyOf(folders);
   }
 
-  /** The files to which a process writes its number to join. */
+  /**
+   * Returns the {@code cgroup.procs} files to which a process writes its pid in order to join the
+   * groups.
+   */
   List<Path> entrances() {
     return folders.stream().map(folder -> folder.resolve("cgroup.procs")).toList();
   }
 
-  /** The processes in it. */
+  /** Returns the pids of the processes in the task's control group. */
   List<Long> pids() {
     return folders.isEmpty()
         ? List.of()
         : lines(folders.get(0).resolve("cgroup.procs")).stream().map(Long::valueOf).toList();
   }
 
-  /** Whether a process in it was killed because its memory was used up. */
+  /** Returns whether the kernel has killed a process of the task because it ran out of memory. */
   boolean ranOutOfMemory() {
     return folders.stream()
         .flatMap(
@@ -45,11 +51,12 @@ record TaskCgroup(List<Path> folders) {
     }
   }
 
-  /** Removes it; its processes must have ended. Idempotent. */
+  /** Deletes the control groups, whose processes must have exited. Idempotent. */
   void remove() {
     for (Path folder : folders) {
       for (int tries = 0; tries < MAX_TRIES && !delete(folder); tries++) {
-        Thread.onSpinWait(); // the kernel lets go of ended processes a moment later
+        // The kernel removes exited processes from the group with a short delay.
+        Thread.onSpinWait();
       }
       if (Files.exists(folder)) {
         LOG.warn("control group {} cannot be removed", folder);

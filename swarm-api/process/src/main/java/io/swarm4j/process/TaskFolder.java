@@ -11,35 +11,41 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * The folders of one task: one on disk for its work and log, one in memory for its secrets and
- * configs, and those of the volumes that it shares. Blocks.
+ * The folders of one task of the process runtime. Methods block on file I/O.
  *
- * @param disk the folder on disk
- * @param memory the folder in memory, or on disk where the machine has none in memory
- * @param volumes where all volumes of its scope stand, which outlive tasks
+ * @param disk the folder on disk that contains the task's working directory and log
+ * @param memory the folder for the task's secrets and configs, which is in memory if the machine
+ *     allows that
+ * @param volumes the folder that contains all volumes of the task's scope, which outlive the task
  */
 record TaskFolder(Path disk, Path memory, Path volumes) {
-  /** Working directory unless the service or image names another. */
+  /**
+   * Returns the default working directory, which is used unless the service or the image specifies
+   * another.
+   */
   Path work() {
     return disk.resolve("work");
   }
 
-  /** Where the output is kept. */
+  /** Returns the folder of the task's log files. */
   Path log() {
     return disk.resolve("log");
   }
 
-  /** Where the secrets stand. */
+  /** Returns the folder of the task's secret files. */
   Path secrets() {
     return memory.resolve("secrets");
   }
 
-  /** Where the configs stand. */
+  /** Returns the folder of the task's config files. */
   Path configs() {
     return memory.resolve("configs");
   }
 
-  /** Makes the folders, with those of volumes that are new, and writes the files. */
+  /**
+   * Creates the task's folders and the folders of any new volumes, and writes the task's secret and
+   * config files.
+   */
   void create(List<TaskFile> files, List<Mount> mounts) throws IOException {
     Folders.createPrivate(disk);
     Folders.createPrivate(work());
@@ -51,13 +57,17 @@ record TaskFolder(Path disk, Path memory, Path volumes) {
     }
     for (Mount mount : mounts) {
       if (mount.isLocalData()) {
-        // Tasks that share a new volume may start at the same time.
+        // The folder may exist already, because tasks that share a new volume can start
+        // concurrently.
         Files.createDirectories(volumes.resolve(String.valueOf(mount.source())));
       }
     }
   }
 
-  /** Replaces files, each in one step, so that the task sees the old or the new content. */
+  /**
+   * Replaces secret and config files. Each file is replaced atomically, so the task sees either its
+   * old or its new content.
+   */
   void replace(List<TaskFile> files) throws IOException {
     for (TaskFile file : files) {
       Path place = place(file);
@@ -77,12 +87,12 @@ record TaskFolder(Path disk, Path memory, Path volumes) {
     return Folders.below(secrets(), usual ? path.substring(FileTarget.SECRETS.length()) : path);
   }
 
-  /** Deletes secrets and configs. Idempotent. */
+  /** Deletes the task's secret and config files. Idempotent. */
   void forgetFiles() throws IOException {
     Folders.delete(memory);
   }
 
-  /** Deletes everything. Idempotent. */
+  /** Deletes the task's folders, but not its volumes. Idempotent. */
   void delete() throws IOException {
     forgetFiles();
     Folders.delete(disk);

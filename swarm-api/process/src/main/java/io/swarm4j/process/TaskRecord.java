@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * What is kept on disk of a task, so that the next life of the runtime finds what a crash has left
- * behind.
+ * The state of a task that is stored on disk, so that a restarted runtime can find the processes
+ * and control groups that a crash has left behind.
  *
- * @param pid its first process; 0 before it started
- * @param start when this process started, which tells it from a later one with the same number
- * @param mark the mark of its processes
- * @param cgroups folders of its control groups
+ * @param pid the pid of the task's main process, or 0 if it has not started
+ * @param start the start time of that process, which distinguishes it from a later process with the
+ *     same pid
+ * @param mark the marker that identifies the task's processes
+ * @param cgroups the folders of the task's control groups
  */
 record TaskRecord(long pid, String start, String mark, List<Path> cgroups) {
   private static final String FILE = "state";
@@ -31,7 +32,7 @@ record TaskRecord(long pid, String start, String mark, List<Path> cgroups) {
     cgroups = List.copyOf(cgroups);
   }
 
-  /** Writes it into the task's folder, in one step. */
+  /** Writes this record atomically to the task's folder. */
   void write(Path folder) throws IOException {
     Properties values = new Properties();
     values.setProperty(PID, Long.toString(pid));
@@ -46,7 +47,10 @@ record TaskRecord(long pid, String start, String mark, List<Path> cgroups) {
     Files.move(draft, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Reads it from a task's folder; one of nothing if it is absent or unreadable. */
+  /**
+   * Reads the record from a task's folder. Returns an empty record if the file is missing or
+   * unreadable.
+   */
   static TaskRecord read(Path folder) {
     Properties values = new Properties();
     try (Reader text = Files.newBufferedReader(folder.resolve(FILE), StandardCharsets.UTF_8)) {
@@ -65,7 +69,10 @@ record TaskRecord(long pid, String start, String mark, List<Path> cgroups) {
     }
   }
 
-  /** Whether its first process still runs, and not a foreign one that got its number. */
+  /**
+   * Returns whether the task's main process is still running. An unrelated process that has reused
+   * its pid does not count.
+   */
   boolean isAlive() {
     return pid > 0 && !start.isEmpty() && ProcFs.start(pid).filter(start::equals).isPresent();
   }

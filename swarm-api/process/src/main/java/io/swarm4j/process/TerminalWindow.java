@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The size of a command's terminal, which may be told before the terminal is there. Thread-safe; no
- * method blocks.
+ * Applies size changes to the terminal of a command. A size that is set before the terminal exists
+ * is applied as soon as it does. Thread-safe; methods do not block.
  */
 final class TerminalWindow {
   private static final Logger LOG = LoggerFactory.getLogger(TerminalWindow.class);
@@ -24,13 +24,13 @@ final class TerminalWindow {
   private volatile @Nullable Process process;
   private volatile @Nullable TerminalSize wanted;
 
-  /** Of a command that has not started. */
+  /** Creates the window for a command that has not started yet. */
   TerminalWindow(Loop loop, BlockingWork work) {
     this.loop = loop;
     this.work = work;
   }
 
-  /** The command has started. */
+  /** Records that the command has started, and applies any size that was requested before. */
   void shows(Process started) {
     process = started;
     if (wanted != null) {
@@ -38,7 +38,7 @@ final class TerminalWindow {
     }
   }
 
-  /** The size from now on. */
+  /** Requests a new size for the terminal, which is applied asynchronously. */
   void resize(TerminalSize size) {
     wanted = size;
     if (process != null) {
@@ -57,7 +57,8 @@ final class TerminalWindow {
   private void apply() {
     Process shown = process;
     synchronized (applying) {
-      TerminalSize size = wanted; // the newest, or an older one might come last
+      // Read the size under the lock, so that an older size cannot be applied last.
+      TerminalSize size = wanted;
       try {
         if (shown == null
             || size == null
@@ -73,6 +74,7 @@ final class TerminalWindow {
         return;
       }
     }
-    loop.schedule(PAUSE, this::attempt); // until it is there, or the command has ended
+    // Retry until the terminal exists or the command has exited.
+    loop.schedule(PAUSE, this::attempt);
   }
 }

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses what a plain process cannot be given, rather than run it without. */
+/**
+ * Rejects tasks with container settings that a plain process cannot have, instead of silently
+ * running them without those settings.
+ */
 final class Unsupported {
   private static final Logger LOG = LoggerFactory.getLogger(Unsupported.class);
   private static final Pattern VOLUME_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]*");
@@ -22,11 +25,14 @@ final class Unsupported {
   private Unsupported() {}
 
   /**
-   * Looks at all of a task's wishes. A program of a Compose project only stands in for a container,
-   * and runs without those settings of one that a process cannot have.
+   * Checks that the process runtime supports all settings and mounts of a task. For a program that
+   * replaces a container in a Docker Compose file, unsupported settings other than mounts cause
+   * only a warning.
    *
-   * @param program whether the task is a program, which finds its mounts by itself
-   * @throws io.swarm4j.model.InvalidSpecException with everything that cannot be had
+   * @param program whether the task runs a {@code Program}, whose mount paths are translated and
+   *     which therefore supports more kinds of mounts
+   * @throws io.swarm4j.model.InvalidSpecException if any settings are unsupported; it lists all of
+   *     them
    */
   static void check(TaskContext task, boolean program) {
     ContainerSpec spec = task.service().task().container();
@@ -99,7 +105,10 @@ final class Unsupported {
         && mount.driverOptions().isEmpty();
   }
 
-  /** Whether the requested user is the one that every process runs as anyway. */
+  /**
+   * Returns whether the requested user is null or the user of this JVM, as which all processes of
+   * tasks run.
+   */
   static boolean isOwnUser(@Nullable String user) {
     return user == null || user.equals(self());
   }

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Volumes as folders side by side.
+ * Manages volumes that are stored as subfolders of one folder.
  *
- * @param root where they stand; absent while there is none
+ * @param root the parent folder of the volumes, which does not exist until the first volume is
+ *     created
  */
 record VolumeFolders(Path root, BlockingWork work) implements Volumes {
 
@@ -48,7 +49,9 @@ record VolumeFolders(Path root, BlockingWork work) implements Volumes {
   public CompletionStage<Boolean> remove(String name) {
     return work.call(
         () -> {
-          for (Volume each : read()) { // a name is no path
+          // Search the existing volumes instead of resolving the name, so that a name such as ".."
+          // cannot act as a path.
+          for (Volume each : read()) {
             if (each.name().equals(name)) {
               Folders.delete(each.place());
               return true;

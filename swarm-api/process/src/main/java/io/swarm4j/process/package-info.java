@@ -1,36 +1,39 @@
 /**
- * A runtime whose tasks are processes of the host, for machines without Docker.
+ * Runs tasks as operating system processes, for machines without Docker. Start with {@link
+ * io.swarm4j.process.ProcessRuntime}.
  *
- * <p>An image is a command that {@link io.swarm4j.process.ProcessImages} knows by name, or the
- * image {@code process}, which takes its command from the service. A task sees the files of the
- * host and runs as the user of this JVM; it has its own session, environment, working directory,
- * log and, where control groups can be written, limits of memory, CPU and processes.
+ * <p>An image is either a command that is registered in {@link io.swarm4j.process.ProcessImages},
+ * or the built-in image {@code process}, which takes its command from the service. A task sees the
+ * host's file system and runs as the user of this JVM. It has its own session, environment, working
+ * directory and log. If control groups are writable, its limits of memory, CPU and process count
+ * are enforced.
  *
- * <p>It inherits nothing of this JVM's environment. Besides the service's own variables it finds:
+ * <p>A task does not inherit this JVM's environment. In addition to the service's variables, it
+ * gets these:
  *
  * <ul>
- *   <li>{@code PATH}, {@code HOME} (its working directory), {@code HOSTNAME}
- *   <li>{@code SWARM_TASK_ADDRESS}: the address to listen on, the first of its networks or
- *       127.0.0.1
- *   <li>{@code PORT}: the port to listen on, if the service publishes one or the image exposes one
- *   <li>{@code SWARM_TASK_ADDRESSES}: all of them, separated by blanks
- *   <li>{@code SWARM_TASK_ID}, {@code SWARM_TASK_NAME}, {@code SWARM_TASK_SLOT}, {@code
+ *   <li>{@code PATH}, {@code HOSTNAME}, and {@code HOME}, which is the task's working directory
+ *   <li>{@code SWARM_TASK_ADDRESS}: the address to listen on, which is the task's address on its
+ *       first network, or 127.0.0.1
+ *   <li>{@code SWARM_TASK_ADDRESSES}: all addresses of the task, separated by spaces
+ *   <li>{@code PORT}: the port to listen on, if the service or the image declares one
+ *   <li>{@code SWARM_TASK_ID}, {@code SWARM_TASK_NAME}, {@code SWARM_TASK_SLOT} and {@code
  *       SWARM_NODE_ADDRESS}
- *   <li>{@code SWARM_SECRETS_DIR}, {@code SWARM_CONFIGS_DIR}: folders in memory, where the machine
- *       has such, with a file for each secret and config; a target that is an absolute path, such
- *       as {@code /etc/app.conf}, stands below the folder under that path
- *   <li>{@code SWARM_VOLUMES_DIR}: a folder with one for each named volume of the service, under
- *       the volume's name; the volumes stay in the folder of the runtime when their tasks have
- *       ended
- *   <li>{@code SWARM_TASK_MARK}: tells the task's processes from all others
+ *   <li>{@code SWARM_SECRETS_DIR} and {@code SWARM_CONFIGS_DIR}: the folders with a file for each
+ *       secret and config, which are in memory if the machine allows that. A file with an absolute
+ *       target, such as {@code /etc/app.conf}, is at that path below the folder.
+ *   <li>{@code SWARM_VOLUMES_DIR}: the folder with a subfolder for each named volume, under the
+ *       volume's name. Volumes remain in the runtime's data folder after their tasks have exited.
+ *   <li>{@code SWARM_TASK_MARK}: a marker by which the runtime identifies the task's processes
  * </ul>
  *
- * <p>The text {@code /run/secrets/} in its command, arguments and variables is replaced by the path
- * of its secrets, so that specs written for containers work unchanged.
+ * <p>The text {@code /run/secrets/} in a task's command, arguments and variables is replaced with
+ * the path of its secrets folder, so that specs that were written for containers work unchanged.
  *
- * <p>On a machine whose only loopback address is 127.0.0.1, all tasks share it. There {@code PORT}
- * is a free port that stands for the one that the spec names, and texts such as {@code
- * customer:3000} in command, arguments and variables are replaced by where that service is reached.
+ * <p>On a machine whose only loopback address is 127.0.0.1, all tasks share that address. {@code
+ * PORT} is then a free port that is used instead of the port in the spec. Texts such as {@code
+ * customer:3000} in the command, arguments and variables are replaced with the address at which
+ * that service is reachable.
  */
 @NullMarked
 package io.swarm4j.process;

@@ -5,36 +5,54 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** Changes how a process runtime runs its tasks. Thread-safe; its methods may block. */
+/**
+ * A hook through which another Swarm4J module changes how a process runtime runs its tasks.
+ * Implementations must be thread-safe, and their methods may block.
+ */
 public interface ProcessExtension extends AutoCloseable {
 
-  /** Hears of the folder in memory that the runtime has beside its own. */
+  /**
+   * Called once when the runtime has opened its data folder.
+   *
+   * @param memory the folder in which the runtime keeps secrets and configs, normally in shared
+   *     memory
+   */
   void opened(Path memory);
 
   /**
-   * Prepares a task.
+   * Prepares a task and returns the hooks for its lifecycle.
    *
-   * @param folder the task's own, which is deleted with it
+   * @param folder the task's own folder, which is deleted with the task
    * @throws io.swarm4j.agent.TaskFailure if the task cannot run
    */
   TaskExtension extend(TaskContext task, Path folder) throws IOException;
 
-  /** Where the volumes of a task stand, given where those of its node and scope do. */
+  /**
+   * Returns the folder that contains the task's volumes.
+   *
+   * @param own the default folder, which belongs to the task's node and scope
+   */
   default Path volumes(TaskContext task, Path own) {
     return own;
   }
 
-  /** The names of the commands that an image brings along. */
+  /**
+   * Returns the names of the additional commands that the image provides, for example for health
+   * checks.
+   */
   default Set<String> commands(String image) {
     return Set.of();
   }
 
-  /** Whether an image lacks its program, which its tasks then say, and so its commands, too. */
+  /**
+   * Returns whether the image's program is not installed. The commands of health probes are then
+   * not checked in advance, because they are missing too and the tasks report the real cause.
+   */
   default boolean isMissing(String image) {
     return false;
   }
 
-  /** The runtime has ended all its tasks. */
+  /** Called when the runtime is closed, after it has stopped all of its tasks. */
   @Override
   void close();
 }

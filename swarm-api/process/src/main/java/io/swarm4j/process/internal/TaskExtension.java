@@ -10,88 +10,131 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Takes part in the life of one task of a process runtime. Thread-safe; its methods may block. */
+/**
+ * Hooks into the lifecycle of one task of a process runtime. The default methods change nothing.
+ * Implementations must be thread-safe, and their methods may block.
+ */
 public interface TaskExtension extends AutoCloseable {
 
-  /** Changes nothing. */
+  /** An extension that leaves the task unchanged. */
   TaskExtension NONE = new TaskExtension() {};
 
-  /** Whether the program finds names and ports by itself, so that its texts keep them. */
+  /**
+   * Returns whether the program resolves swarm names and maps ports itself. If it does, the runtime
+   * does not rewrite host names and ports in the program's arguments and variables.
+   */
   default boolean hasOwnNetwork() {
     return false;
   }
 
-  /** The task's command, given the one that follows from its image and service. */
+  /**
+   * Returns the task's command line, before placeholders and paths in it are replaced.
+   *
+   * @param usual the command line that results from the image and the service
+   */
   default List<String> words(List<String> usual) {
     return usual;
   }
 
-  /** The ports that the task's command listens on, given those of its image. */
+  /**
+   * Returns the ports on which the task's command listens.
+   *
+   * @param ofImage the ports that the image declares
+   */
   default List<Integer> ports(List<Integer> ofImage) {
     return ofImage;
   }
 
-  /** Completes the variables of all the task's processes, before they are expanded. */
+  /**
+   * Adds or changes the environment variables that all of the task's processes get. This is called
+   * before placeholders in the values are expanded.
+   */
   default void prepare(Map<String, String> env) {}
 
-  /** Where the task's working directory is on this machine, given its absolute path. */
+  /** Maps the absolute path of the task's working directory to a path on this machine. */
   default Path workingDir(String path) {
     return Path.of(path);
   }
 
-  /** An argument or the value of a variable as the task gets it, given all its variables. */
+  /**
+   * Expands the placeholders and container paths in an argument or in the value of a variable.
+   *
+   * @param env all environment variables of the task
+   */
   default String expand(String text, Map<String, String> env) {
     return text;
   }
 
-  /** The words that start the task, given its expanded command. */
+  /**
+   * Returns the final command line of the task's main process.
+   *
+   * @param words the command line after placeholders and paths have been replaced
+   */
   default List<String> command(List<String> words) {
     return words;
   }
 
   /**
-   * The task's first process has started.
+   * Called when the task's main process has started.
    *
-   * @param limit the limit of the resident set that marks all its processes on Linux
+   * @param limit the value of the resident set size limit that marks all of the task's processes on
+   *     Linux
    */
   default void started(Process leader, String limit) {}
 
-  /** What the task's output is written to, so that it reaches its log. */
+  /**
+   * Returns the stream to which the task's output is written. The stream must forward the output to
+   * {@code log}.
+   */
   default OutputStream output(OutputStream log) {
     return log;
   }
 
   /**
-   * Whether the task listens on a declared port.
+   * Returns whether the task listens on one of its declared ports.
    *
-   * @param place where it would on this machine
-   * @param accepted whether any socket accepts connections there
+   * @param place the address on this machine that corresponds to the port
+   * @param accepted checks whether any socket, not necessarily the task's, accepts connections at
+   *     that address
    */
   default boolean listensOn(int port, InetSocketAddress place, BooleanSupplier accepted) {
     return accepted.getAsBoolean();
   }
 
-  /** What the task has printed, without the hidden values that only its image has. */
+  /**
+   * Returns the task's output with the secret values from the image's definition redacted. These
+   * values are not in the service's spec, so only the extension knows them.
+   */
   default String redact(String output) {
     return output;
   }
 
-  /** See {@link io.swarm4j.agent.Container#onPort}. */
+  /**
+   * Registers a listener for the TCP ports that the task opens. See {@link
+   * io.swarm4j.agent.Container#onPort}.
+   */
   default void onPort(Consumer<Integer> listener) {}
 
-  /** See {@link io.swarm4j.agent.Container#onProgress}. */
+  /**
+   * Registers a listener for reports on the task's start-up progress. See {@link
+   * io.swarm4j.agent.Container#onProgress}.
+   */
   default void onProgress(Consumer<Reason> listener) {}
 
   /**
-   * How the task has ended, once its output is complete.
+   * Returns the exit status to report for the task, which may add an explanation to {@code exit}.
+   * This is called after all of the task's output has been read.
    *
-   * @param abandoned whether its first process has left others behind, which were killed
+   * @param abandoned whether the main process left other processes running, which have been killed
    */
   default Exit explain(Exit exit, boolean abandoned) {
     return exit;
   }
 
-  /** The task has ended, or never starts. Idempotent. */
+  /**
+   * Releases the extension's resources after the task has exited, or if it will never start.
+   * Idempotent.
+   */
   @Override
   default void close() {}
 }

@@ -21,14 +21,15 @@ import java.util.zip.ZipEntry;
 import net.bytebuddy.dynamic.ClassFileLocator;
 
 /**
- * Makes the agent's jar for a JDK, once in this JVM. The agent's classes are read as resources, so
- * it does not matter whether they are in a jar, a folder or a nested jar. Thread-safe; blocks.
+ * Builds the jar of the Java agent for a given JDK, and caches it for the lifetime of this JVM. The
+ * agent's classes are read as resources, so they may be in a jar, a folder or a nested jar.
+ * Thread-safe; methods block.
  */
 final class AgentJars {
-  /** The oldest Java that the agent's own classes run on. */
+  /** The oldest Java version on which the agent's classes run. */
   private static final int OLDEST = 17;
 
-  /** Where a class file has it. */
+  /** The offset of the major version in a class file. */
   private static final int MAJOR_VERSION = 6;
 
   private static final List<String> CLASSES =
@@ -45,15 +46,18 @@ final class AgentJars {
           "Settings",
           "Sockets");
 
-  /** The result depends on the JDK alone, and takes about as long to make as a JVM to start. */
+  /**
+   * The agent jars that have been built, keyed by Java home. A jar depends only on the JDK, and
+   * building it takes about as long as starting a JVM.
+   */
   private static final Map<Path, byte[]> MADE = new HashMap<>();
 
   private AgentJars() {}
 
   /**
-   * The content of the jar.
+   * Returns the content of the agent's jar for the JDK in the given folder.
    *
-   * @throws IOException with the reason if the agent cannot work in that JDK
+   * @throws IOException if the agent does not support that JDK; the message gives the reason
    */
   static synchronized byte[] forJdk(Path home) throws IOException {
     byte[] jar = MADE.get(home);

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the Java agent of one task; {@link Parent} lists the questions. Thread-safe; blocks. */
+/**
+ * Answers the requests of the Java agent in one task's JVM over a loopback socket. {@link Parent}
+ * defines the requests. Thread-safe; methods may block.
+ */
 final class AgentServer implements AutoCloseable {
   private static final InetAddress MACHINE = Ip.v4(127, 0, 0, 1).toInetAddress();
   private static final int BACKLOG = 1024;
@@ -44,7 +47,10 @@ final class AgentServer implements AutoCloseable {
             + HexFormat.of().toHexDigits(chance.nextLong());
   }
 
-  /** Begins to listen, and returns the agent's settings. */
+  /**
+   * Starts listening, and returns the value of the environment variable from which the agent reads
+   * its {@code Settings}.
+   */
   String open() throws IOException {
     ServerSocket listener = new ServerSocket(0, BACKLOG, MACHINE);
     sockets.accept(listener, this::serve);
@@ -117,7 +123,10 @@ final class AgentServer implements AutoCloseable {
     return "";
   }
 
-  /** As in a container, the swarm answers for whichever name server the machine has. */
+  /**
+   * Returns the address to which the program must send a datagram. As in a container, a DNS query
+   * to any name server outside the swarm is redirected to the task's own name server.
+   */
   private InetSocketAddress send(Ip to, int port) throws IOException {
     return port == Datagrams.DNS && !network.isOfSwarm(to) ? nameServer() : network.send(to, port);
   }
@@ -131,7 +140,7 @@ final class AgentServer implements AutoCloseable {
     return nameServer;
   }
 
-  /** Without the zone that an address of IPv6 may have. */
+  /** Parses an IP address, ignoring the zone suffix that an IPv6 address may have. */
   private static Ip ip(String literal) {
     return Ip.parse(literal.replaceFirst("%.*", ""));
   }

@@ -30,12 +30,14 @@ import net.bytebuddy.implementation.MethodCall;
 import net.bytebuddy.pool.TypePool;
 
 /**
- * All that the agent changes in a JDK: a few calls, each replaced by one of the agent's methods.
- * Byte Buddy does that in this JVM, on the class files of the child's JDK, so that the child
+ * Instruments the JDK's networking classes for the Java agent, by redirecting a few internal calls
+ * to the agent's methods. This class lists all such changes.
+ *
+ * <p>Byte Buddy runs in this JVM, on the class files of the program's JDK, so the program's JVM
  * neither loads Byte Buddy nor waits for it.
  */
 final class CallSites {
-  /** Where a class file has its minor and major version. */
+  /** The offset of the minor and major version in a class file. */
   private static final int VERSION = 4;
 
   private static final String RESOLVER_PROVIDER = "java.net.spi.InetAddressResolverProvider";
@@ -51,13 +53,18 @@ final class CallSites {
   private final Map<String, byte[]> entries = new LinkedHashMap<>();
 
   /**
-   * Calls of the method {@code called} go to the static method {@code hook} of {@code agent}.
+   * Describes one redirection: calls of the method {@code called} go to the static method {@code
+   * hook} of the class {@code agent}.
    *
-   * @param callers a regular expression for the names of the methods that make them
+   * @param callers a regular expression for the names of the methods in which the calls are
+   *     replaced
    */
   private record Call(String callers, String called, Class<?> agent, String hook) {}
 
-  /** Byte Buddy refuses versions that it does not know, although the format is the same. */
+  /**
+   * Presents class files as if they had the version of Java 17. Byte Buddy rejects versions that it
+   * does not know, although the format is the same.
+   */
   private record AsJava17(ClassFileLocator classes) implements ClassFileLocator {
     @Override
     public Resolution locate(String name) throws IOException {
@@ -81,10 +88,11 @@ final class CallSites {
   }
 
   /**
-   * The entries of the agent's jar that depend on the JDK, by name.
+   * Instruments a JDK's classes, and returns the JDK-specific entries of the agent's jar, keyed by
+   * entry name.
    *
-   * @param classes those of the module {@code java.base}
-   * @throws IllegalStateException if that JDK lacks one of the calls
+   * @param classes the class files of the JDK's {@code java.base} module
+   * @throws IllegalStateException if the JDK lacks one of the calls that must be replaced
    */
   static Map<String, byte[]> instrument(ClassFileLocator classes) throws IOException {
     CallSites jdk = new CallSites(classes);
@@ -134,7 +142,11 @@ final class CallSites {
     replace(Premain.ALWAYS, "java.net.InetAddress", calls);
   }
 
-  /** Generated, because the extension point does not exist in the Java that this is built for. */
+  /**
+   * Generates an {@code InetAddressResolverProvider} that delegates to {@link Names}. The class
+   * must be generated, because this service interface does not exist in Java 17, for which the
+   * library is compiled.
+   */
   private void provideResolver() {
     String name = Names.class.getName() + "Provider";
     byte[] provider =

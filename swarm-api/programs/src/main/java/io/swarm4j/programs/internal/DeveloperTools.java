@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The debugger and JaCoCo in the JVMs of those programs that system properties name. */
+/**
+ * Adds a debugger or the JaCoCo agent to the JVMs of the programs that the system properties {@code
+ * swarm4j.debug} and {@code swarm4j.coverage} select.
+ */
 final class DeveloperTools {
   private static final Logger LOG = LoggerFactory.getLogger(DeveloperTools.class);
   private static final String DEBUG = "swarm4j.debug";
@@ -24,7 +27,10 @@ final class DeveloperTools {
 
   private DeveloperTools() {}
 
-  /** The further options of a task's JVM. */
+  /**
+   * Returns the JVM options that enable debugging or code coverage for the task, or an empty list
+   * if neither is requested for it.
+   */
   static List<String> options(TaskContext task) {
     List<String> options = new ArrayList<>();
     String[] debugged = System.getProperty(DEBUG, "").split(":", 2);
@@ -47,7 +53,13 @@ final class DeveloperTools {
         || name.equals(task.service().labels().get(Quota.NAMESPACE) + "_" + given);
   }
 
-  /** JaCoCo's option among those of this JVM, for a JVM in another folder that adds to its file. */
+  /**
+   * Returns the JaCoCo agent option for a child JVM, so that the child appends to this JVM's
+   * coverage file. Paths are made absolute, because the child has another working directory.
+   * Returns an empty list if this JVM runs without JaCoCo.
+   *
+   * @param own the options of this JVM
+   */
   static List<String> jacoco(List<String> own) {
     for (String option : own) {
       Matcher agent = JACOCO.matcher(option);
@@ -74,7 +86,11 @@ final class DeveloperTools {
     return List.of();
   }
 
-  /** A debugger's port is opened by native code, and would be that of all tasks of the machine. */
+  /**
+   * Rewrites a JDWP option that listens on all addresses so that it listens on the task's address.
+   * Native code opens the debugger's port and bypasses the Java agent, so the port would otherwise
+   * be taken for all tasks on this machine.
+   */
   static String onOwnAddress(String text) {
     return JDWP_ON_ALL_ADDRESSES.matcher(text).replaceAll("$1\\${address}:");
   }

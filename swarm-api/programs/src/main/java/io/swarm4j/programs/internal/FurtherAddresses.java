@@ -13,9 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a program's TCP ports on the further addresses of its task, and forwards to the first. Java
- * programs of the same JVM and the balancer know the first address; this is for Java tasks,
- * commands and programs of other nodes that call a task by name.
+ * Makes a program's TCP ports reachable on the additional addresses of a task that has several
+ * networks, by forwarding connections to the task's first address.
+ *
+ * <p>The load balancer and the Java programs that this JVM has started use the first address
+ * directly. Forwarding is needed for in-process Java tasks, native commands and programs of other
+ * nodes that call the task by name.
  */
 final class FurtherAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(FurtherAddresses.class);
@@ -45,7 +48,8 @@ final class FurtherAddresses {
   }
 
   private void carry(Socket client, InetSocketAddress program) throws IOException {
-    client.setSoLinger(true, 0); // a reset, unless both sides end gracefully
+    // Reset the client's connection on close, unless both directions end normally.
+    client.setSoLinger(true, 0);
     try (Socket server = new Socket(Proxy.NO_PROXY)) {
       server.bind(new InetSocketAddress(client.getInetAddress(), 0));
       server.connect(program);

@@ -18,17 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shell that kills the programs of a node and deletes their folders when this JVM has ended, in
- * whichever way: its input then ends. A watcher inside each program would miss those that are
- * frozen or not Java. Thread-safe; blocks.
+ * A watchdog shell process that kills a node's programs and deletes their temporary folders when
+ * this JVM exits without closing it, even after {@code kill -9}. The shell detects the exit because
+ * its standard input is closed.
+ *
+ * <p>A watchdog inside each program would not work for programs that are frozen or are not Java.
+ * Thread-safe; methods may block.
  */
 final class Guard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
   private static final long END_SECONDS = 2;
 
   /**
-   * Each line lists all tasks that run, as {@code PID:LIMIT}. A killed process may write for a
-   * moment, hence two rm.
+   * The watchdog's script. Each input line lists all running tasks as {@code PID:LIMIT}, where the
+   * limit is the resource limit that marks the task's processes. The script retries {@code rm}
+   * once, because a killed process may write files for another moment.
    */
   private static final String SCRIPT =
       """
@@ -54,7 +58,12 @@ final class Guard implements AutoCloseable {
   private final Map<Long, String> running = new TreeMap<>();
   private @Nullable Process shell;
 
-  /** Starts in a session of its own where it can, so that a kill of this JVM's group spares it. */
+  /**
+   * Starts the watchdog. If {@code setsid} is available, the watchdog runs in its own session, so
+   * that it survives when this JVM's process group is killed.
+   *
+   * @param folders the folders that the watchdog deletes
+   */
   synchronized void start(List<Path> folders) {
     List<String> words = new ArrayList<>();
     Stream.of("/usr/bin/setsid", "/bin/setsid")
@@ -75,7 +84,12 @@ final class Guard implements AutoCloseable {
     }
   }
 
-  /** Of a task's first process, and the resource limit that marks all its processes. */
+  /**
+   * Registers a task that the watchdog must kill if this JVM dies.
+   *
+   * @param pid the pid of the task's main process
+   * @param limit the value of the resource limit that marks all of the task's processes
+   */
   synchronized void add(long pid, String limit) {
     running.put(pid, pid + ":" + limit);
     tellRunning();

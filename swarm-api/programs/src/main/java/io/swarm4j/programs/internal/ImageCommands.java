@@ -14,13 +14,19 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The further commands of an image, as scripts in a folder of a task. Blocks. */
+/**
+ * Provides the additional commands of an image, such as {@code pg_isready}, as shell scripts in a
+ * task's folder. Methods may block on file I/O.
+ */
 record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
   boolean hasJava() {
     return commands.values().stream().anyMatch(command -> command.kind() != Kind.COMMAND);
   }
 
-  /** The scripts of those that have an absolute path in the image, by that path. */
+  /**
+   * Returns the script for each command that is registered under an absolute path, keyed by that
+   * path.
+   */
   Map<String, Path> places() {
     Map<String, Path> places = new HashMap<>();
     commands.keySet().stream()
@@ -29,7 +35,7 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
     return places;
   }
 
-  /** The folder for the search path. */
+  /** Returns the folder of the scripts, which is added to the task's {@code PATH}. */
   Path bin() {
     return folder.resolve("bin");
   }
@@ -39,10 +45,11 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
   }
 
   /**
-   * Writes the scripts.
+   * Writes a script for each command.
    *
-   * @param searchPath where commands are found, without these
-   * @param expand fills in placeholders
+   * @param searchPath the {@code PATH} that the scripts use, which must not contain the scripts'
+   *     own folder
+   * @param expand replaces the placeholders in arguments and variables
    */
   void write(Path temporary, String searchPath, UnaryOperator<String> expand) throws IOException {
     for (Map.Entry<String, ProgramSpec> entry : commands.entrySet()) {
@@ -59,7 +66,7 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
                   text.append("printenv " + quoted(name) + " >/dev/null || export ")
                       .append(quoted(name + "=" + expand.apply(value)) + "\n"));
       text.append("[ $# -gt 0 ] || set -- " + line(command.args().stream().map(expand).toList()));
-      // With the task's search path, a command could find its own script.
+      // Reset PATH. With the task's PATH, the script could find itself instead of the real command.
       text.append("\nPATH=" + quoted(searchPath) + "\nexec " + line(words) + " \"$@\"\n");
       Files.createDirectories(bin());
       Files.setPosixFilePermissions(

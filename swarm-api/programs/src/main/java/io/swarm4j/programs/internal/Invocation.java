@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tasks of a service run: the program of their image, or another command in its place, as
- * the entry points of official images run what is not meant for their server.
+ * The program and the arguments that a service's tasks run. This is normally the image's program.
+ * If the service names another command, that command runs instead, as with the entrypoint scripts
+ * of official images.
  */
 record Invocation(ProgramSpec program, List<String> args) {
   private static final Pattern SHELL = Pattern.compile("(/usr)?(/bin/)?(ba|da|a)?sh");
@@ -52,7 +53,11 @@ record Invocation(ProgramSpec program, List<String> args) {
     return null;
   }
 
-  /** {@code java OPTIONS -jar FILE ARGS} in an image for which a Java program stands. */
+  /**
+   * Interprets the command {@code java OPTIONS -jar FILE ARGS} for an image that is a Java program.
+   * Returns an invocation of the image's own program with these options and arguments, or null if
+   * the image or the command does not fit.
+   */
   private static @Nullable Invocation java(ProgramSpec image, List<String> words) {
     int jar = words.indexOf("-jar");
     if (image.kind() == Kind.COMMAND || jar < 0 || jar + 1 == words.size()) {
@@ -67,7 +72,10 @@ record Invocation(ProgramSpec program, List<String> args) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** The whole command; for Java, without the options of the agent. */
+  /**
+   * Returns the complete command line. For a Java program, it does not yet contain the options for
+   * the Java agent.
+   */
   List<String> words() {
     List<String> words = new ArrayList<>(JavaCommand.words(program));
     words.addAll(args);

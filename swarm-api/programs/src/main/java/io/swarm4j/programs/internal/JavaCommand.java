@@ -20,17 +20,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How the JVM of a Java program is started. Blocks. */
+/** Builds the command line that starts the JVM of a Java program. Methods may block on file I/O. */
 final class JavaCommand {
   static final Path OWN_HOME = Path.of(System.getProperty("java.home"));
 
-  /** What runs any main class of a Spring Boot jar, whose libraries no class path can name. */
+  /**
+   * The Spring Boot launcher that can run any main class of an executable jar. It is needed because
+   * a class path cannot refer to the libraries that are nested in such a jar.
+   */
   private static final String BOOT_LAUNCHER =
       "org.springframework.boot.loader.launch.PropertiesLauncher";
 
   private JavaCommand() {}
 
-  /** The command of a program's image; for Java, without what {@link #prepare} returns. */
+  /**
+   * Returns the command line of a program. For a Java program, it does not yet contain the options
+   * that {@link #prepare} returns.
+   */
   static List<String> words(ProgramSpec program) {
     if (program.kind() == Kind.COMMAND) {
       return program.words();
@@ -53,9 +59,11 @@ final class JavaCommand {
   }
 
   /**
-   * Checks a program, and writes the agent and all else that its JVM needs into a task's folder.
+   * Validates a Java program, and writes the Java agent and the class path file that its JVM needs
+   * to the task's folder.
    *
-   * @return the first options of that JVM, which the program's own override
+   * @return the JVM options to put first on the command line, so that the program's own options can
+   *     override them
    */
   static List<String> prepare(ProgramSpec program, Path folder, Path temporary) throws IOException {
     Path home = home(program);
@@ -84,8 +92,11 @@ final class JavaCommand {
             "-Xbootclasspath/a:" + agent,
             "-javaagent:" + agent + "=" + agent,
             "-Djava.io.tmpdir=" + temporary,
-            "-XX:+PerfDisableSharedMem", // else a JVM that is killed leaves a file in /tmp
-            "-Dsun.net.inetaddr.ttl=0", // as the swarm's name server says of tasks
+            // Without this option, a JVM that is killed leaves a file in /tmp.
+            "-XX:+PerfDisableSharedMem",
+            // Disable the address cache, which matches the TTL that the swarm's DNS server gives
+            // for tasks.
+            "-Dsun.net.inetaddr.ttl=0",
             "-Dreactor.netty.native=false",
             "-Dvertx.disableDnsResolver=true"));
     return options;
@@ -113,7 +124,10 @@ final class JavaCommand {
     }
   }
 
-  /** In a file, because a test's class path can be longer than an argument may be. */
+  /**
+   * Writes the program's class path to a JVM argument file and returns that file. A file is used
+   * because the class path of a test can exceed the maximum length of an argument.
+   */
   private static Path classPathFile(ProgramSpec program, Path folder) throws IOException {
     List<Path> entries = new ArrayList<>();
     for (Path entry : program.classPath()) {
@@ -145,7 +159,10 @@ final class JavaCommand {
     }
   }
 
-  /** In the order in which a loader asks: its parent first. */
+  /**
+   * Returns the class path of a class loader in delegation order, with the entries of its parents
+   * first.
+   */
   private static List<Path> classPathOf(@Nullable ClassLoader loader) {
     List<Path> entries = new ArrayList<>();
     if (loader == null || loader == ClassLoader.getSystemClassLoader()) {

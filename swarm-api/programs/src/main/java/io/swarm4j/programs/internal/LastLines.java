@@ -9,18 +9,27 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The end of a program's output, without blank lines and stack frames. Thread-safe. */
+/**
+ * Keeps the last few lines of a program's output for error messages, without blank lines and stack
+ * frames. Thread-safe.
+ */
 final class LastLines {
   private static final int MAX_LINES = 5;
 
-  /** Longer lines are left out: a secret that is cut in two could no longer be redacted. */
+  /**
+   * The maximum length of a line. A longer line is omitted instead of truncated, because a
+   * truncated secret could no longer be recognized and redacted.
+   */
   private static final int MAX_BYTES = 600;
 
   private static final Pattern NOISE = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ ).*|[\\s*=-]*");
 
   private final ArrayDeque<String> lines = new ArrayDeque<>();
 
-  /** A stream that is also written to {@code log}. */
+  /**
+   * Returns a stream that forwards its data to {@code log} and records the last lines in this
+   * object.
+   */
   OutputStream tee(OutputStream log) {
     return new FilterOutputStream(log) {
       private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -61,7 +70,7 @@ final class LastLines {
     line.reset();
   }
 
-  /** For the end of a sentence. */
+  /** Returns a clause that quotes the last lines, for use at the end of an error message. */
   @Override
   public synchronized String toString() {
     return lines.isEmpty()

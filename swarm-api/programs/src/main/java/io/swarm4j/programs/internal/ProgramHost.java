@@ -5,8 +5,9 @@ import io.swarm4j.time.Time;
 import java.util.Map;
 
 /**
- * What the programs of a node share.
+ * The resources that all programs of a node share.
  *
- * @param peers the programs of the swarm in this JVM, by each of their addresses
+ * @param peers the networks of all of the swarm's programs that this JVM has started, keyed by each
+ *     of their addresses
  */
 record ProgramHost(Time time, Guard guard, ShortPaths shortPaths, Map<Ip, TaskNetwork> peers) {}

@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How builders find this artifact. */
+/**
+ * The service provider through which swarm builders discover the {@code swarm-programs} artifact.
+ */
 public final class ProgramProvider implements ProgramImages.Provider {
 
-  /** For the service loader. */
+  /** Creates the provider. This constructor is called by {@link java.util.ServiceLoader}. */
   public ProgramProvider() {}
 
   @Override

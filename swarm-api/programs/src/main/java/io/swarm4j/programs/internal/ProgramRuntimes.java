@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process runtime for each node, with the programs as its images. A node's folder outlives its
- * runtime, so that volumes survive a power cut. Thread-safe.
+ * Creates a process runtime for each node, with the registered programs as its images. A node's
+ * folder outlives its runtime, so that volumes survive a simulated power failure. Thread-safe.
  */
 final class ProgramRuntimes implements ProgramImages.Runtimes {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramRuntimes.class);
@@ -45,12 +45,15 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private final Map<String, ProgramSpec> programs;
   private final @Nullable Path directory;
 
-  /** The programs of all these nodes, by each of their addresses. */
+  /** The networks of the running programs of all nodes, keyed by each of their addresses. */
   private final Map<Ip, TaskNetwork> peers = new ConcurrentHashMap<>();
 
   private @Nullable Path temporary;
 
-  /** The folder of the first node, which has the volumes of Compose projects for all nodes. */
+  /**
+   * The folder of the first node. Services with Docker Compose semantics keep their volumes there
+   * on all nodes, so that they share the volumes as on a single machine.
+   */
   private @Nullable Path first;
 
   ProgramRuntimes(Map<String, ProgramSpec> programs, @Nullable Path directory) {

@@ -35,12 +35,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A task that runs a program: starts Java with the agent, and says why a program has failed. */
+/**
+ * Runs a program as one task of the process runtime, and explains why the program has failed or
+ * does not listen.
+ *
+ * <p>An instance owns the task's path mapping ({@link TaskPaths}), its view of the network ({@link
+ * TaskNetwork}), the server for its Java agent, and the last lines of its output. The process
+ * runtime calls it from several threads, mostly from its worker threads.
+ *
+ * <p>A Java program is started with an agent that redirects its sockets and name lookups, so it
+ * runs unchanged. Any other program must be configured to listen on the task's address, and its
+ * task fails if it binds the wildcard address instead.
+ */
 final class ProgramTask implements TaskExtension {
   private static final Pattern NEWER_JAVA =
       Pattern.compile("class file version (\\d+)\\.\\d+\\), this version .* up to (\\d+)\\.");
 
-  /** A class file's version less this is that of its Java. */
+  /** The difference between a class file's major version and the corresponding Java version. */
   static final int CLASS_FILE_OFFSET = 44;
 
   private static final String TELL_ADDRESS =
@@ -49,10 +60,16 @@ final class ProgramTask implements TaskExtension {
   private static final String DAEMON =
       "the program has gone into the background, but a task ends with its first process: keep it in the foreground";
 
-  /** How long a port stays closed before the task's status says more; then twice as long. */
+  /**
+   * How long a declared port may stay closed before the task's status shows the program's last
+   * output. The interval doubles after each report.
+   */
   private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(1);
 
-  /** A program without ports that is meant to keep running has failed if it ends sooner. */
+  /**
+   * The minimum run time of a program that has no ports and that its service always restarts. If
+   * the program exits sooner, its task fails even with exit code 0.
+   */
   private static final Duration AT_ONCE = Duration.ofSeconds(10);
 
   private final TaskContext context;
@@ -64,12 +81,18 @@ final class ProgramTask implements TaskExtension {
   private final Path temporary;
   private final List<String> jvmOptions;
 
-  /** Paths that are meant on this machine, whatever is mounted. */
+  /**
+   * The host's {@code PATH} and the paths of the image's executables. These are never rewritten,
+   * even if they are below the target of a mount.
+   */
   private final Set<String> ofMachine = new HashSet<>();
 
   private final TaskNetwork network;
 
-  /** Null if neither the program nor a command of its image is Java. */
+  /**
+   * The server for the Java agent, or null if neither the program nor any command of its image runs
+   * on Java.
+   */
   private final @Nullable AgentServer agent;
 
   private final boolean serves;
@@ -84,7 +107,11 @@ final class ProgramTask implements TaskExtension {
   private Duration patience = INITIAL_TIMEOUT;
   private String reported = "";
 
-  /** Prepares a task in its folder. Blocks. */
+  /**
+   * Prepares a task in the given folder. Blocks on file I/O.
+   *
+   * @throws TaskFailure if the program is not installed or cannot be run
+   */
   ProgramTask(TaskContext context, ProgramSpec image, Path folder, ProgramHost host)
       throws IOException {
     if (image.missing() != null) {
@@ -115,7 +142,8 @@ final class ProgramTask implements TaskExtension {
         .forEach(ofMachine::add);
     this.network = new TaskNetwork(context, invocation.program().externalNames(), host.peers());
     this.agent = invocation.isJava() || commands.hasJava() ? new AgentServer(network, time) : null;
-    // A service of a project that runs once may be a client, whose image declares a port.
+    // A Compose service that is not always restarted may be a client that uses a server's image, so
+    // the image's ports do not count as declared.
     boolean declared =
         !invocation.program().ports().isEmpty()
             && !(ComposeProject.includes(context.service()) && !restartsAlways());
@@ -202,7 +230,10 @@ final class ProgramTask implements TaskExtension {
     network.open(invocation.isJava());
   }
 
-  /** For the commands of an image, which a task may have without having a port. */
+  /**
+   * Returns a copy of the variables in which {@code PORT} defaults to an empty string. The image's
+   * commands may use the port placeholder even if the task has no port.
+   */
   private static Map<String, String> withPort(Map<String, String> env) {
     Map<String, String> all = new HashMap<>(env);
     all.putIfAbsent("PORT", "");
@@ -241,7 +272,7 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public boolean listensOn(int port, InetSocketAddress place, BooleanSupplier accepted) {
-    // Until the program binds it, any other socket can take the port that was chosen for it.
+    // Until the program has bound its mapped port, an unrelated socket may be listening there.
     boolean unbound = invocation.isJava() && network.isMapped() && !network.ports().contains(port);
     boolean open = !unbound && accepted.getAsBoolean() && !isOnAllAddresses(place);
     listened |= open;
@@ -251,7 +282,11 @@ final class ProgramTask implements TaskExtension {
     return open;
   }
 
-  /** Ends a task that has taken a port of every task and service of the machine. */
+  /**
+   * Returns whether any socket listens on the port at the wildcard address. If that socket belongs
+   * to this task, kills the task, because it blocks the port for all other tasks and services on
+   * this machine. Always returns false if {@code place} is on 127.0.0.1.
+   */
   private boolean isOnAllAddresses(InetSocketAddress place) {
     Process process = leader;
     if (process == null || place.getAddress().getHostAddress().equals("127.0.0.1")) {
@@ -279,7 +314,8 @@ final class ProgramTask implements TaskExtension {
     List<Integer> others = network.ports();
     String text =
         (others.isEmpty() ? "" : "it has opened " + others + ", and ") + redact("" + lastLines);
-    if (!text.equals(reported)) { // each report is a write to the swarm's state
+    // Report only changes, because each report is a write to the cluster state.
+    if (!text.equals(reported)) {
       reported = text;
       patience = patience.multipliedBy(2);
       progress.accept(new Reason.AwaitingHealth(text));

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Short links to the temporary folders of tasks, because the path of a unix socket has room for
- * about a hundred characters. Thread-safe; blocks.
+ * Creates short symbolic links to the temporary folders of tasks, because the path of a Unix domain
+ * socket is limited to about 100 characters. Thread-safe; methods block on file I/O.
  */
 final class ShortPaths implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ShortPaths.class);
@@ -29,12 +29,17 @@ final class ShortPaths implements AutoCloseable {
     }
   }
 
-  /** The folder with the links. */
+  /**
+   * Returns the folder that contains the links, or an empty optional if it could not be created.
+   */
   Optional<Path> folder() {
     return Optional.ofNullable(links);
   }
 
-  /** A short path of a folder, until it is {@linkplain #release released}. */
+  /**
+   * Returns a short path to the given folder, which is valid until it is {@linkplain #release
+   * released}. Returns the folder itself if no links can be created.
+   */
   Path of(Path folder) throws IOException {
     return links == null
         ? folder

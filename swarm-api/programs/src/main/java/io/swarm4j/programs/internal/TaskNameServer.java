@@ -13,9 +13,12 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Gives a library with a resolver of its own, such as Netty, the addresses that its JVM would find.
- * The swarm's name servers would ask the machine's about other names, and do not exist where
- * 127.0.0.1 is the only address. Knows records of types A and AAAA.
+ * A minimal DNS server for one task, which answers only queries of types A and AAAA. It gives
+ * libraries that have their own resolver, such as Netty, the same addresses that the task's JVM
+ * would find.
+ *
+ * <p>The swarm's regular name servers are not used for this, because they forward unknown names to
+ * the machine's resolver, and because they do not exist if 127.0.0.1 is the only loopback address.
  */
 record TaskNameServer(TaskNetwork network) {
   private static final int MAX_BYTES = 512;
@@ -25,7 +28,10 @@ record TaskNameServer(TaskNetwork network) {
   private static final short AAAA = 28;
   private static final short INTERNET = 1;
 
-  /** An authoritative response, recursion desired and available. */
+  /**
+   * The DNS header flags of an authoritative response with "recursion desired" and "recursion
+   * available" set.
+   */
   private static final int RESPONSE = 0x8580;
 
   private static final int NO_SUCH_NAME = 3;
@@ -53,7 +59,7 @@ record TaskNameServer(TaskNetwork network) {
       name.add(new String(label, StandardCharsets.US_ASCII));
     }
     short type = query.getShort();
-    query.getShort(); // the class
+    query.getShort(); // Skip the class of the query.
     List<Ip> found;
     try {
       found = network.resolve(name.toString());
@@ -67,7 +73,8 @@ record TaskNameServer(TaskNetwork network) {
       if (type == (address.isV4() ? A : AAAA)
           && reply.remaining() >= RECORD_HEADER + bytes.length) {
         reply.putShort(NAME_OF_QUESTION).putShort(type).putShort(INTERNET);
-        reply.putInt(0).putShort((short) bytes.length).put(bytes); // to live for 0 s
+        // The record has a TTL of 0 seconds.
+        reply.putInt(0).putShort((short) bytes.length).put(bytes);
         count++;
       }
     }

@@ -25,10 +25,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network as one program sees it: names, and where its traffic has to go on this machine.
+ * Provides the network view of one program: it resolves names, and maps the program's destinations
+ * to addresses on this machine.
  *
- * <p>A socket binds one address, so a program listens on the first address of its task, and other
- * programs know it by that one on all its networks. Thread-safe; blocks.
+ * <p>A socket can bind only one address. A program therefore listens on the first address of its
+ * task, and other programs use that address on all of the task's networks. Thread-safe; methods may
+ * block.
  */
 final class TaskNetwork {
   private static final Ip MACHINE = Ip.v4(127, 0, 0, 1);
@@ -43,13 +45,19 @@ final class TaskNetwork {
   private final Set<Integer> ports = new TreeSet<>();
   private Consumer<Integer> listener = port -> {};
 
-  /** The name by which the program has found an address. */
+  /** For each address that the program has resolved, the name that it looked up. */
   private final Map<Ip, String> names = new ConcurrentHashMap<>();
 
-  /** Where all share 127.0.0.1: the tasks that are connecting to this one, by source port. */
+  /**
+   * The addresses of the tasks that are currently connecting to this task, keyed by source port.
+   * Used only if all tasks share 127.0.0.1.
+   */
   private final Map<Integer, Ip> callers = new ConcurrentHashMap<>();
 
-  /** Where all share 127.0.0.1: the task's UDP ports, by those of the machine it bound last. */
+  /**
+   * Maps each UDP port of the machine that this task was the last to bind to the port number that
+   * the task sees. Used only if all tasks share 127.0.0.1.
+   */
   private final Map<Integer, Integer> datagramPorts = new ConcurrentHashMap<>();
 
   TaskNetwork(TaskContext context, boolean externalNames, Map<Ip, TaskNetwork> peers) {
@@ -65,9 +73,10 @@ final class TaskNetwork {
   }
 
   /**
-   * The program is about to start.
+   * Registers the program's addresses just before the program starts.
    *
-   * @param java whether it has the agent, so that faults reach the connections that it opens
+   * @param java whether the program runs with the Java agent, so that injected faults affect its
+   *     outgoing connections
    */
   void open(boolean java) {
     if (isIsolated()) {
@@ -90,7 +99,10 @@ final class TaskNetwork {
     return addresses.get(0);
   }
 
-  /** The task's addresses on this machine on which the program does not listen. */
+  /**
+   * Returns the task's addresses on this machine other than the first. The program does not listen
+   * on them itself.
+   */
   List<Ip> furtherAddresses() {
     return shared != null ? List.of() : addresses.subList(1, addresses.size());
   }
@@ -108,7 +120,13 @@ final class TaskNetwork {
         context.hostname(), context.service().task().container().hostname() != null);
   }
 
-  /** The addresses of a name, at least one, in the order in which a container would find them. */
+  /**
+   * Resolves a name as a container would: first {@code localhost}, the task's host name and its
+   * extra hosts, then the swarm's names, and finally external names if these are enabled.
+   *
+   * @return the addresses, of which there is at least one
+   * @throws UnknownHostException if the name cannot be resolved
+   */
   List<Ip> resolve(String name) throws UnknownHostException {
     String plain = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     if (plain.equalsIgnoreCase("localhost")) {
@@ -124,7 +142,8 @@ final class TaskNetwork {
                     line.address().equals("host-gateway") ? HOST_GATEWAY : Ip.parse(line.address()))
             .toList();
     if (found.isEmpty()) {
-      // Under Compose a name leads to the containers themselves, healthy or not.
+      // With Docker Compose semantics, a service name resolves directly to its tasks, even if they
+      // are not healthy yet.
       found = ComposeProject.includes(context.service()) ? inSwarm("tasks." + plain) : List.of();
       found = found.isEmpty() ? inSwarm(plain) : found;
       found.forEach(address -> names.put(address, plain));
@@ -162,7 +181,11 @@ final class TaskNetwork {
     return peer == null ? address : peer.address();
   }
 
-  /** The name of an address. */
+  /**
+   * Returns the host name of an address, for a reverse lookup.
+   *
+   * @throws UnknownHostException if the address has no known name
+   */
   String nameOf(Ip address) throws UnknownHostException {
     TaskNetwork peer = peers.get(address);
     String name = peer != null ? peer.hostName() : names.get(address);
@@ -176,22 +199,37 @@ final class TaskNetwork {
     throw new UnknownHostException(address.toString());
   }
 
-  /** Whether an address is one of the swarm's, all of which have the first 16 bits in common. */
+  /**
+   * Returns whether the address belongs to the swarm, whose addresses all share their first 16
+   * bits.
+   */
   boolean isOfSwarm(Ip address) {
     return isIsolated() && address.isV4() && address.lo() >>> 16 == address().lo() >>> 16;
   }
 
-  /** The port of the machine that is to stand for one of the task; 0 if none was chosen. */
+  /**
+   * Returns the port of the machine that is reserved for the given port of the task, or 0 if none
+   * is reserved.
+   */
   int place(int port) {
     InetSocketAddress chosen = shared == null ? null : shared.find(address(), port);
     return chosen == null ? 0 : chosen.getPort();
   }
 
-  /** Notes that the program has bound a port. */
+  /**
+   * Records that the program has bound a port.
+   *
+   * @param port the port as the program sees it
+   * @param machinePort the port that is actually bound on this machine
+   * @param stream true for TCP, and false for UDP
+   * @param serves whether this is a TCP port that the program chose explicitly, which is taken to
+   *     be a server port
+   */
   void bound(int port, int machinePort, boolean stream, boolean serves) {
     if (shared != null) {
       if (!stream) {
-        // The agent reports no close, because a datagram may be read after it.
+        // Remove the port from its previous owner only now. The agent does not report closed
+        // sockets, because a datagram may be read after its sender has closed the socket.
         peers.values().forEach(former -> former.datagramPorts.remove(machinePort));
         datagramPorts.put(machinePort, port);
       }
@@ -208,7 +246,7 @@ final class TaskNetwork {
     }
   }
 
-  /** The TCP ports that the program has bound. */
+  /** Returns the TCP server ports that the program has bound, in ascending order. */
   synchronized List<Integer> ports() {
     return List.copyOf(ports);
   }
@@ -219,9 +257,10 @@ final class TaskNetwork {
   }
 
   /**
-   * Where a connection has to go that the program opens now.
+   * Returns the address on this machine to which the program must connect in order to reach the
+   * given destination.
    *
-   * @throws ConnectException if nothing listens at the destination, as far as that is known
+   * @throws ConnectException if it is known that nothing listens at the destination
    */
   InetSocketAddress connect(Ip destination, int port, int sourcePort) throws IOException {
     Ip to = listening(destination);
@@ -241,18 +280,25 @@ final class TaskNetwork {
     return place;
   }
 
-  /** Where the program's datagrams have to go. */
+  /**
+   * Returns the address on this machine to which the program must send datagrams in order to reach
+   * the given destination.
+   */
   InetSocketAddress send(Ip destination, int port) throws IOException {
     Ip to = taskBehind(listening(destination));
     InetSocketAddress named = new InetSocketAddress(to.toInetAddress(), port);
-    // Before the receiver has bound its port, datagrams go where it will be.
+    // If the receiver has not bound its port yet, reserve the machine port that it will get.
     InetSocketAddress place =
         shared != null && isOfSwarm(to) ? shared.reserve(List.of(to), port) : named;
     InetSocketAddress relay = relays == null ? null : relays.datagrams(context.task().id(), named);
     return relay != null ? relay : place;
   }
 
-  /** A virtual address carries only published UDP ports, so the sender picks one of the tasks. */
+  /**
+   * Replaces the virtual IP address of a service with the address of one of its tasks, and returns
+   * any other address unchanged. The sender must choose a task itself, because a virtual IP address
+   * forwards UDP only for published ports.
+   */
   private Ip taskBehind(Ip address) throws UnknownHostException {
     String name = peers.containsKey(address) ? null : names.get(address);
     List<Ip> tasks = name == null ? List.of() : inSwarm("tasks." + name);
@@ -261,13 +307,19 @@ final class TaskNetwork {
         : tasks.get(Math.floorMod(address().lo(), tasks.size()));
   }
 
-  /** The task that has just connected from a port of the machine; null if it was none. */
+  /**
+   * Returns the address of the task that has just connected from the given port of the machine, or
+   * null if the connection did not come from a task.
+   */
   @Nullable Ip caller(int machinePort) {
     Ip direct = callers.remove(machinePort);
     return direct != null || relays == null ? direct : relays.caller(machinePort);
   }
 
-  /** The port of a program that a UDP port of the machine stands for; null if there is none. */
+  /**
+   * Returns the task address and port that correspond to the given UDP source port of the machine,
+   * or null if the port does not belong to a task.
+   */
   @Nullable InetSocketAddress sender(int machinePort) {
     Ip relayed = relays == null ? null : relays.sender(machinePort);
     if (relayed != null) {

@@ -20,14 +20,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds a place on this machine for each path that a container would have for mounts, configs,
- * secrets and commands, and replaces those paths and placeholders in a program's texts.
+ * Maps the container paths of a task's mounts, configs, secrets and commands to paths on this
+ * machine. Replaces these paths, and placeholders such as {@code ${port}}, in the program's
+ * arguments and variables.
  */
 final class TaskPaths {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(address|port|SWARM_[A-Z_]+)}");
 
   /**
-   * Folders that the machine has for the same purpose, and below which the task's own files are.
+   * The machine's standard temporary folders. An anonymous mount at one of these paths is not
+   * substituted in arguments, because the machine's folder serves the same purpose and contains the
+   * task's own files.
    */
   private static final Set<String> SCRATCH =
       Set.of("/tmp", "/var/tmp", "/run", "/var/run", "/dev/shm");
@@ -37,7 +40,7 @@ final class TaskPaths {
   private final TaskRoot root;
   private volatile Map<String, Path> places = Map.of();
 
-  /** Of a task with that folder. */
+  /** Creates the path mapping for a task whose files are kept in the given folder. */
   TaskPaths(TaskContext context, Path folder) {
     this.context = context;
     this.folder = folder;
@@ -45,9 +48,10 @@ final class TaskPaths {
   }
 
   /**
-   * Makes the places, and adds the variable that names their root. Blocks.
+   * Creates the task's root folder with a link for each mount, config, secret and command, and adds
+   * {@code SWARM_ROOT_DIR} to {@code env}. Blocks on file I/O.
    *
-   * @param commands the scripts of the image's commands, by path
+   * @param commands the scripts of the image's commands, keyed by their paths in the image
    */
   void prepare(Map<String, String> env, Map<String, Path> commands) throws IOException {
     Map<String, Path> sources = new HashMap<>(commands);
@@ -84,7 +88,8 @@ final class TaskPaths {
       if (Files.exists(source) || mount.target().equals(mount.source())) {
         return source;
       } else if (ComposeProject.includes(context.service())) {
-        return Files.createDirectories(source); // as Compose does
+        // Docker Compose also creates a missing bind source.
+        return Files.createDirectories(source);
       }
       throw ProgramTask.failure("bind source path does not exist: " + source + "; create it");
     }
@@ -96,7 +101,11 @@ final class TaskPaths {
         Folders.below(whole, Objects.requireNonNullElse(mount.subpath(), "")));
   }
 
-  /** A working directory: the machine's, unless it is mounted or only the image would have it. */
+  /**
+   * Maps an absolute working directory to a path on this machine. The result is below the task's
+   * root folder if the directory is inside a mount, or if a service with Docker Compose semantics
+   * names a directory that does not exist on this machine. Otherwise the path is unchanged.
+   */
   Path workingDir(String path) {
     boolean mounted =
         context.service().task().container().mounts().stream()
@@ -129,7 +138,11 @@ final class TaskPaths {
     return env.getOrDefault(variable, "${" + name + "}");
   }
 
-  /** Only whole paths, and what is below them: not {@code /data} in {@code http://db/data}. */
+  /**
+   * Replaces the container paths in the text with their paths on this machine. A target matches
+   * only at the start of a path and as whole segments, so {@code /data} is replaced in {@code
+   * /data/db} but not in {@code http://db/data}.
+   */
   private String withPaths(String text) {
     Map<String, Path> known = places;
     if (known.isEmpty()) {

@@ -11,16 +11,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A folder of a task in which all that is mounted has the path that it would have in a container.
- * Blocks.
+ * A task's substitute for the root directory of a container. It contains a symbolic link for each
+ * mount at the mount's target path. Methods block on file I/O.
  */
 record TaskRoot(Path folder) {
   /**
-   * Links each target to its source. A source with further targets below it is not written to: a
-   * folder takes its place, with a link to each of its entries.
+   * Creates a symbolic link from each target path to its source. If a target is nested in another
+   * target, the outer link is replaced by a real folder with a link to each entry of its source, so
+   * that nothing is written into that source.
    */
   void link(Map<String, Path> sources) throws IOException {
-    for (Map.Entry<String, Path> mount : new TreeMap<>(sources).entrySet()) { // outer ones first
+    // The sorted order links outer targets before the targets nested in them.
+    for (Map.Entry<String, Path> mount : new TreeMap<>(sources).entrySet()) {
       Path place = place(mount.getKey());
       if (place.equals(folder)) {
         continue;
@@ -53,7 +55,7 @@ record TaskRoot(Path folder) {
     }
   }
 
-  /** Where a path of the container is. */
+  /** Returns the path below this root folder that corresponds to a container path. */
   Path place(String path) throws IOException {
     return Folders.below(folder, path);
   }

@@ -12,7 +12,10 @@ import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sockets that this JVM serves for one task, each with a thread that ends with it. */
+/**
+ * The sockets that this JVM serves on behalf of one task. Each socket has its own thread, which
+ * exits when the socket is closed.
+ */
 final class TaskSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSockets.class);
   private static final long END_MILLIS = 500;
@@ -22,7 +25,7 @@ final class TaskSockets implements AutoCloseable {
   private final Set<Thread> threads = new HashSet<>();
   private boolean closed;
 
-  /** Uses a socket until it is done with it. */
+  /** An action that uses a socket. The socket is closed when the action returns. */
   interface Use<T> {
     void of(T socket) throws IOException;
   }
@@ -31,7 +34,7 @@ final class TaskSockets implements AutoCloseable {
     this.factory = time.newThreads("swarm-program-network");
   }
 
-  /** Uses a socket on a new thread, and then closes it. */
+  /** Runs the action on a new thread, and closes the socket when the action returns. */
   synchronized <T extends Closeable> void serve(T socket, Use<T> use) {
     if (closed) {
       quietly(socket);
@@ -43,7 +46,9 @@ final class TaskSockets implements AutoCloseable {
     thread.start();
   }
 
-  /** Serves each connection of a listener. */
+  /**
+   * Accepts connections on the listener, and runs the action for each connection on a new thread.
+   */
   void accept(ServerSocket listener, Use<Socket> use) {
     serve(
         listener,

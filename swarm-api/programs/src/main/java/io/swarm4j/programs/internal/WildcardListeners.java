@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The sockets that listen on one port of all addresses, as Linux lists them; elsewhere none.
- * Blocks.
+ * The TCP sockets that listen on a given port of the wildcard address, as {@code /proc/net} lists
+ * them. The list is empty on systems other than Linux. Methods block on file I/O.
  *
- * @param sockets as the links to them in a process's folder read
+ * @param sockets the sockets in the form {@code socket:[inode]}, as the links in {@code
+ *     /proc/<pid>/fd} name them
  */
 record WildcardListeners(List<String> sockets) {
   private static final int INODE = 9;
@@ -28,13 +29,13 @@ record WildcardListeners(List<String> sockets) {
             .filter(cells -> Integer.parseInt(cells[1].split(":")[1], 16) == port)
             .forEach(cells -> found.add("socket:[" + cells[INODE] + "]"));
       } catch (IOException | UncheckedIOException absent) {
-        // not Linux, or no IPv6
+        // The table is missing if the system is not Linux or has no IPv6.
       }
     }
     return new WildcardListeners(found);
   }
 
-  /** Whether a process, or one that it has started, has one of them. */
+  /** Returns whether the process or one of its descendants owns one of these sockets. */
   boolean areOf(Process leader) {
     return Stream.concat(Stream.of(leader.toHandle()), leader.descendants()).anyMatch(this::areOf);
   }

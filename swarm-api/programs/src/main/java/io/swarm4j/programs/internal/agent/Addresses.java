@@ -5,28 +5,37 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** The addresses that have a meaning of their own in a task. */
+/**
+ * The addresses that have a special meaning in a task's JVM, and helpers to classify, parse and
+ * format addresses.
+ */
 final class Addresses {
   static final InetAddress MACHINE = literal("127.0.0.1");
   static final InetAddress HOST_GATEWAY = literal(Settings.HOST_GATEWAY);
   static final InetAddress OWN = literal(Settings.ADDRESS);
 
-  /** The address that sockets of the task have on this machine. */
+  /** The address to which the task's sockets are actually bound on this machine. */
   static final InetAddress BOUND = Settings.MAPPED ? MACHINE : OWN;
 
-  /** Whether the task has an address that no other has. */
+  /** Whether the swarm has assigned the task its own address instead of 127.0.0.1. */
   static final boolean ISOLATED = !OWN.equals(MACHINE);
 
   private Addresses() {}
 
-  /** Whether a destination means this host, as {@code localhost} and the wildcard do. */
+  /**
+   * Returns whether the address refers to the local host, as 127.0.0.1, {@code ::1} and the
+   * wildcard address do.
+   */
   static boolean isLocalhost(InetAddress address) {
     return address.isAnyLocalAddress()
         || address.equals(MACHINE)
         || (address.isLoopbackAddress() && address.getAddress().length > 4);
   }
 
-  /** Whether it is a loopback address, or one of the swarm: those share their first 16 bits. */
+  /**
+   * Returns whether the address is a loopback address or an address of the swarm. The swarm's
+   * addresses share their first 16 bits with the task's own address.
+   */
   static boolean isOnMachine(InetAddress address) {
     byte[] bytes = address.getAddress();
     return address.isLoopbackAddress()
@@ -41,14 +50,14 @@ final class Addresses {
     }
   }
 
-  /** Reads {@code ADDRESS PORT}. */
+  /** Parses a socket address of the form {@code ADDRESS PORT}. */
   static InetSocketAddress socket(String text) {
     int blank = text.indexOf(' ');
     return new InetSocketAddress(
         literal(text.substring(0, blank)), Integer.parseInt(text.substring(blank + 1)));
   }
 
-  /** Writes {@code ADDRESS PORT}. */
+  /** Formats a socket address as {@code ADDRESS PORT}. */
   static String text(InetAddress address, int port) {
     return address.getHostAddress() + " " + port;
   }

@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Sends datagrams where their destination is on this machine, and shows replies as from there. */
+/**
+ * Redirects a program's UDP datagrams to the address on this machine at which their destination
+ * really listens, and makes replies appear to come from the original destination.
+ */
 public final class Datagrams {
-  /** The port at which libraries with a resolver of their own ask for names. */
+  /** The DNS port, to which libraries with their own resolver send their queries. */
   public static final int DNS = 53;
 
   private static final String CHANNEL = "sun.nio.ch.DatagramChannelImpl";
@@ -20,21 +23,28 @@ public final class Datagrams {
   private static final Method SOURCE = Natives.method(CHANNEL, "sourceSocketAddress");
   private static final Method DESCRIPTOR = Natives.method(CHANNEL, "getFD");
 
-  /** How long an answer of the parent is used; after it, a flow may move to another task. */
+  /**
+   * How long a route that the node's JVM has returned is cached. After that, datagrams to the same
+   * destination may go to another task.
+   */
   private static final long FRESH_NANOS = 1_000_000_000L;
 
   private static final int MAX_ANSWERS = 4096;
   private static final Map<String, Answer> ANSWERS = new ConcurrentHashMap<>();
 
-  /** For each socket, what the places that it has sent to stand for. */
+  /**
+   * For each socket, maps the actual addresses that it has sent to back to the destinations that
+   * the program specified.
+   */
   private static final Map<Object, Map<InetSocketAddress, Destination>> MEANT = new WeakHashMap<>();
 
   private record Answer(String text, long at) {}
 
   /**
-   * What the program has sent to.
+   * A destination as the program specified it.
    *
-   * @param owner that of the machine's port at the time
+   * @param owner the task address and port that owned the actual machine port at the time of
+   *     sending; empty if unknown
    */
   private record Destination(InetSocketAddress address, String owner) {
     boolean isTakenOverBy(String sender) {
@@ -44,13 +54,19 @@ public final class Datagrams {
 
   private Datagrams() {}
 
-  /** Sets the target of the datagram that a channel is about to send. */
+  /**
+   * Redirects the datagram that a channel is about to send. This method replaces the JDK's call of
+   * {@code targetSocketAddress}.
+   */
   public static int target(Object channel, InetSocketAddress target) throws IOException {
     FileDescriptor fd = (FileDescriptor) Natives.call(DESCRIPTOR, channel);
     return (Integer) Natives.call(TARGET, channel, route(fd, target));
   }
 
-  /** The sender of the datagram that a channel has just received. */
+  /**
+   * Returns the sender of the datagram that a channel has just received, as the program should see
+   * it. This method replaces the JDK's call of {@code sourceSocketAddress}.
+   */
   public static InetSocketAddress source(Object channel) throws IOException {
     InetSocketAddress actual = (InetSocketAddress) Natives.call(SOURCE, channel);
     Destination meant = meant(Natives.call(DESCRIPTOR, channel)).get(actual);
@@ -62,8 +78,9 @@ public final class Datagrams {
   }
 
   /**
-   * The address and port that a port of the machine stands for; empty for none. Never cached,
-   * because another task can get the port as soon as it is closed.
+   * Returns the task address and port that own the given port of the machine, or an empty string if
+   * no task owns it. The result is never cached, because another task can get the port as soon as
+   * it is closed.
    */
   private static String owner(InetSocketAddress place) throws IOException {
     boolean shared = Settings.MAPPED && Addresses.MACHINE.equals(place.getAddress());
@@ -88,7 +105,8 @@ public final class Datagrams {
     if (localhost && Sockets.hasBoundDatagrams(port)) {
       return placeOf(Addresses.OWN, port);
     }
-    // What comes from the machine or its balancer has 127.0.0.1 as sender, and needs its reply.
+    // Do not redirect these datagrams. Requests from the machine or its load balancer have
+    // 127.0.0.1 as their sender, and the replies must go back there.
     if (address.isMulticastAddress() || (localhost && port != DNS)) {
       return new InetSocketAddress(address, port);
     }

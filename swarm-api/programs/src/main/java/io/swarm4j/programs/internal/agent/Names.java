@@ -7,12 +7,18 @@ import java.security.Security;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** Has the parent resolve names. From Java 18 on, the JDK calls this as a resolver provider. */
+/**
+ * Resolves the host names of a program by sending requests to the node's JVM. On Java 17,
+ * instrumented JDK code calls these methods. From Java 18 on, a generated resolver provider calls
+ * the lookup methods.
+ */
 public final class Names {
   private static final int MAX_LENGTH = 1024;
 
   static {
-    // The JDK reads this after its first look-up, and its own default hides the system property.
+    // Do not cache failed lookups unless the user has configured that. The security property must
+    // be set, because its default overrides the system property. The JDK reads it after the first
+    // lookup.
     Security.setProperty(
         "networkaddress.cache.negative.ttl",
         System.getProperty("sun.net.inetaddr.negative.ttl", "0"));
@@ -20,12 +26,14 @@ public final class Names {
 
   private Names() {}
 
-  /** The task's host name in place of the machine's. */
+  /**
+   * Returns the task's host name. This method replaces the JDK's lookup of the machine's host name.
+   */
   public static String hostName(Object platform) {
     return Settings.HOST_NAME;
   }
 
-  /** The addresses of a name, for Java 17. */
+  /** Returns the addresses of a host name. This method replaces the JDK's lookup on Java 17. */
   public static InetAddress[] byName(Object platform, String name) throws UnknownHostException {
     if (name.length() > MAX_LENGTH) {
       throw new UnknownHostException(name);
@@ -38,17 +46,25 @@ public final class Names {
     return found;
   }
 
-  /** The name of an address, for Java 17. */
+  /**
+   * Returns the host name of an address. This method replaces the JDK's reverse lookup on Java 17.
+   */
   public static String byAddress(Object platform, byte[] address) throws UnknownHostException {
     return lookupByAddress(address);
   }
 
-  /** The addresses of a name. */
+  /**
+   * Returns the addresses of a host name. The resolver provider calls this method on Java 18 and
+   * later.
+   */
   public static Stream<InetAddress> lookupByName(String name) throws UnknownHostException {
     return Arrays.stream(byName(Names.class, name));
   }
 
-  /** The name of an address. */
+  /**
+   * Returns the host name of an address. The resolver provider calls this method on Java 18 and
+   * later.
+   */
   public static String lookupByAddress(byte[] address) throws UnknownHostException {
     return ask(Parent.NAME, InetAddress.getByAddress(address).getHostAddress());
   }

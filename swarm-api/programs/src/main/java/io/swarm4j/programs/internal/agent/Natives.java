@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of the JDK whose calls the agent has replaced, and which it calls in the end. */
+/** Calls, by reflection, the original JDK methods whose call sites the Java agent has replaced. */
 final class Natives {
   private static final String NET = "sun.nio.ch.Net";
   private static final Class<?> FD = FileDescriptor.class;
@@ -31,7 +31,10 @@ final class Natives {
 
   private Natives() {}
 
-  /** Fails now, and not at the program's first socket, if this JDK lacks one of the methods. */
+  /**
+   * Triggers the initialization of this class, so that a missing JDK method is detected at start-up
+   * instead of at the program's first socket call.
+   */
   static void find() {}
 
   static Method method(String type, String name, Class<?>... parameters) {

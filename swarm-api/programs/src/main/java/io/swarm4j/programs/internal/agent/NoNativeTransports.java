@@ -4,9 +4,11 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * System properties that switch off Netty's native transports, whose sockets the JDK does not see.
- * Each library that contains Netty reads the switch under a package name of its own, so no list of
- * properties would be complete.
+ * A replacement for the system properties that disables Netty's native transports, whose sockets
+ * would bypass the JDK and therefore the Java agent.
+ *
+ * <p>It answers every property that ends in {@code .transport.noNative}. A fixed list of properties
+ * would not work, because each library that shades Netty uses its own package name as the prefix.
  */
 final class NoNativeTransports extends Properties {
   private static final long serialVersionUID = 1;
@@ -25,7 +27,9 @@ final class NoNativeTransports extends Properties {
     return value == null && key.endsWith(".transport.noNative") ? "true" : value;
   }
 
-  /** Other JVMs do not have this class. */
+  /**
+   * Serializes this object as plain {@link Properties}, because other JVMs do not have this class.
+   */
   private Object writeReplace() {
     Properties plain = new Properties();
     plain.putAll(this);

@@ -12,35 +12,60 @@ import java.net.Socket;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * Asks the JVM of the node, on the calling thread. The connections are plain sockets: a channel,
- * used within another channel's operation, would make that operation uninterruptible.
+ * The Java agent's client for requests to the node's JVM, which started this program. Requests
+ * block the calling thread.
+ *
+ * <p>The connections are plain sockets, because using a channel during another channel's operation
+ * would make that operation uninterruptible.
  */
 public final class Parent {
-  /** {@code NAME}: its addresses, separated by blanks. */
+  /**
+   * The request {@code resolve NAME}, which returns the addresses of a host name, separated by
+   * spaces.
+   */
   public static final String RESOLVE = "resolve";
 
-  /** {@code ADDRESS}: its name. */
+  /** The request {@code name ADDRESS}, which returns the host name of an address. */
   public static final String NAME = "name";
 
-  /** {@code PORT}: the port of the machine that is to stand for it; 0 for any. */
+  /**
+   * The request {@code place PORT}, which returns the machine port to bind instead of the given
+   * port of the task, or 0 for any free port.
+   */
   public static final String PLACE = "place";
 
-  /** {@code PORT MACHINE-PORT TCP SERVES}: notes a bound port, and whether it serves TCP. */
+  /**
+   * The request {@code bound PORT MACHINE-PORT TCP SERVES}, which reports that the program has
+   * bound a port. The last two arguments are booleans that say whether the socket uses TCP and
+   * whether it is a TCP server.
+   */
   public static final String BOUND = "bound";
 
-  /** {@code ADDRESS PORT SOURCE-PORT}: the address and port that a connection has to go to. */
+  /**
+   * The request {@code connect ADDRESS PORT SOURCE-PORT}, which returns the actual address and port
+   * to connect to for the given destination.
+   */
   public static final String CONNECT = "connect";
 
-  /** {@code ADDRESS PORT}: the address and port that datagrams have to go to. */
+  /**
+   * The request {@code send ADDRESS PORT}, which returns the actual address and port to send
+   * datagrams to for the given destination.
+   */
   public static final String SEND = "send";
 
-  /** {@code MACHINE-PORT}: the address of the task that has connected from it; empty for none. */
+  /**
+   * The request {@code caller MACHINE-PORT}, which returns the address of the task that has
+   * connected from that port, or an empty string if no task has.
+   */
   public static final String CALLER = "caller";
 
-  /** {@code MACHINE-PORT}: the address and port that it stands for; empty for none. */
+  /**
+   * The request {@code sender MACHINE-PORT}, which returns the task address and port that own that
+   * UDP port, or an empty string if no task owns it.
+   */
   public static final String SENDER = "sender";
 
-  /** Begins an answer that is a refusal, and is followed by the reason. */
+  /** The prefix of an error response. The error message follows it. */
   public static final String REFUSED = "!";
 
   private static final ConcurrentLinkedDeque<Parent> IDLE = new ConcurrentLinkedDeque<>();
@@ -54,12 +79,14 @@ public final class Parent {
   }
 
   /**
-   * The parent's answer.
+   * Sends a request to the node's JVM and returns the response.
    *
-   * @throws ConnectException with the reason, if the parent refuses
+   * @throws ConnectException if the response is an error; the exception has the error's message
    */
   static String ask(String question, String arguments) throws IOException {
-    boolean interrupted = Thread.interrupted(); // else a virtual thread would close the socket
+    // Clear the interrupt flag during the request, because an interrupted virtual thread would
+    // close the socket.
+    boolean interrupted = Thread.interrupted();
     Parent idle = IDLE.poll();
     Parent link = idle == null ? new Parent() : idle;
     String answer;
@@ -90,7 +117,10 @@ public final class Parent {
     new DataOutputStream(socket.getOutputStream()).writeUTF(text);
   }
 
-  /** Nothing follows an answer, so the buffer need not be kept. */
+  /**
+   * Returns a stream for reading one response. Its buffer can be discarded afterwards, because no
+   * data follows a response.
+   */
   private DataInputStream input() throws IOException {
     return new DataInputStream(new BufferedInputStream(socket.getInputStream(), 256));
   }

@@ -9,15 +9,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarFile;
 
-/** Installs the classes of the JDK that the parent has instrumented and packed into the agent. */
+/**
+ * The entry point of the Java agent. It installs the instrumented JDK classes that the node's JVM
+ * has packed into the agent's jar.
+ */
 public final class Premain {
-  /** How the line begins that says why the agent has ended its JVM. */
+  /**
+   * The prefix of the error line that the agent prints before it halts the JVM because it cannot
+   * attach.
+   */
   public static final String FAILURE = "the Java agent of Swarm4J cannot attach: ";
 
-  /** The folder of the jar with classes that every task needs. */
+  /**
+   * The folder in the agent's jar that contains the instrumented JDK classes that every task needs.
+   */
   public static final String ALWAYS = "jdk/";
 
-  /** The folder with those for machines where 127.0.0.1 is the only address. */
+  /**
+   * The folder in the agent's jar that contains the instrumented JDK classes that are needed only
+   * if all tasks share 127.0.0.1.
+   */
   public static final String MAPPED = "jdk-mapped/";
 
   private static final int CANNOT_RUN = 125;
@@ -25,7 +36,8 @@ public final class Premain {
   private Premain() {}
 
   /**
-   * Attaches, or ends the JVM: without the agent, the program would use the machine's network.
+   * Installs the agent. If that fails, halts the JVM, because the program would otherwise use the
+   * machine's network instead of the task's.
    *
    * @param jar the path of the agent's own jar
    */

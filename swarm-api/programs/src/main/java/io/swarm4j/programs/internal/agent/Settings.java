@@ -2,30 +2,45 @@ package io.swarm4j.programs.internal.agent;
 
 import java.util.Objects;
 
-/** What the parent tells the agent before it starts, in a variable that other users cannot read. */
+/**
+ * The Java agent's settings, which the node's JVM passes in an environment variable so that other
+ * users cannot read them.
+ */
 public final class Settings {
-  /** Has the fields below in their order, separated by blanks. */
+  /**
+   * The name of the environment variable that contains the port, token, address, mapped flag,
+   * relayed flag and host name, separated by spaces.
+   */
   public static final String VARIABLE = "SWARM4J_AGENT";
 
-  /** Stands for the machine's 127.0.0.1, which to a program is its own task. */
+  /**
+   * The address through which a program reaches 127.0.0.1 of the machine. For the program,
+   * 127.0.0.1 itself refers to its own task.
+   */
   public static final String HOST_GATEWAY = "127.0.0.254";
 
   private static final String[] FIELDS =
       Objects.requireNonNull(System.getenv(VARIABLE), VARIABLE).split(" ", 6);
 
-  /** The port of 127.0.0.1 at which the parent answers. */
+  /** The port of 127.0.0.1 on which the node's JVM answers the agent's requests. */
   static final int PORT = Integer.parseInt(FIELDS[0]);
 
-  /** Shows the parent that a connection is the agent's. */
+  /** The secret with which the agent authenticates its connections to the node's JVM. */
   static final String TOKEN = FIELDS[1];
 
-  /** The task's address; 127.0.0.1 if the swarm has given it none. */
+  /** The task's address, or 127.0.0.1 if the swarm has not assigned one. */
   static final String ADDRESS = FIELDS[2];
 
-  /** Whether that address exists in the swarm alone, and ports of 127.0.0.1 stand for its ports. */
+  /**
+   * Whether all tasks share 127.0.0.1. The task's address then exists only within the swarm, and
+   * each of its ports is mapped to a port of 127.0.0.1.
+   */
   static final boolean MAPPED = Boolean.parseBoolean(FIELDS[3]);
 
-  /** Whether faults are switched on, so that the parent routes each connection. */
+  /**
+   * Whether fault injection is enabled, in which case the agent requests a route from the node's
+   * JVM for every connection.
+   */
   static final boolean RELAYED = Boolean.parseBoolean(FIELDS[4]);
 
   static final String HOST_NAME = FIELDS[5];

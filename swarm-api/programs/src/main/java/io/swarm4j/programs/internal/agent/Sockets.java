@@ -8,23 +8,35 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Binds and connects the sockets of a program as those of its task. */
+/**
+ * Replaces the JDK's socket calls in a program's JVM, so that its sockets bind to and connect from
+ * the address of its task.
+ */
 public final class Sockets {
-  /** For each TCP port that was bound, the address that the program has asked for. */
+  /** For each TCP port that the program has bound, the address that the program requested. */
   private static final Map<Integer, InetAddress> STREAMS = new ConcurrentHashMap<>();
 
-  /** The same for UDP. */
+  /** For each UDP port that the program has bound, the address that the program requested. */
   private static final Map<Integer, InetAddress> DATAGRAMS = new ConcurrentHashMap<>();
 
-  /** For TCP ports of the machine, those that the program takes them for. */
+  /**
+   * Maps the TCP ports that are actually bound on the machine to the port numbers that the program
+   * sees.
+   */
   private static final Map<Integer, Integer> SHOWN_STREAMS = new ConcurrentHashMap<>();
 
-  /** The same for UDP, where the machine gives out the same numbers once more. */
+  /**
+   * Maps the UDP ports that are actually bound on the machine to the port numbers that the program
+   * sees. UDP needs its own map, because its port numbers are independent of TCP's.
+   */
   private static final Map<Integer, Integer> SHOWN_DATAGRAMS = new ConcurrentHashMap<>();
 
   private Sockets() {}
 
-  /** Binds to the task's address, whichever address is asked for. */
+  /**
+   * Binds a socket to the task's address, regardless of the address that the program requested.
+   * Multicast addresses, and tasks without their own address, are bound as requested.
+   */
   public static void bind(
       FileDescriptor fd, boolean ipv6, boolean exclusive, InetAddress address, int port)
       throws IOException {
@@ -39,14 +51,17 @@ public final class Sockets {
       int place = mapped ? Integer.parseInt(Parent.ask(Parent.PLACE, "" + port)) : port;
       Natives.bind(fd, ipv6, exclusive, Addresses.BOUND, place);
     } catch (BindException taken) {
-      // Another program may take a port of the machine between its choice and its use.
+      // With mapped ports, another process may have taken the reserved machine port before this
+      // bind. In that case, bind any free port instead.
       boolean lost = Settings.MAPPED && !STREAMS.containsKey(port) && !DATAGRAMS.containsKey(port);
       InetAddress earlier = bound.get(port);
       if (!lost && (earlier == null || overlap(earlier, address))) {
         throw taken;
       }
       Natives.bind(fd, ipv6, exclusive, Addresses.BOUND, 0);
-      if (!lost) { // one port of two addresses, such as 127.0.0.1 and ::1: the first gets all
+      // The program binds one port on two addresses, such as 127.0.0.1 and ::1. The first socket
+      // receives all traffic, and this one only appears to have the port.
+      if (!lost) {
         shownPorts(fd).put(Natives.localPort(fd), port);
         return;
       }
@@ -77,7 +92,10 @@ public final class Sockets {
     return DATAGRAMS.containsKey(port);
   }
 
-  /** Connects from the task's address to where the destination is on this machine. */
+  /**
+   * Connects a socket from the task's address to the address on this machine at which the
+   * destination really listens.
+   */
   public static int connect(boolean ipv6, FileDescriptor fd, InetAddress address, int port)
       throws IOException {
     if (Parent.isAt(address, port)) {
@@ -99,7 +117,8 @@ public final class Sockets {
       return new InetSocketAddress(address, port);
     }
     InetAddress to = Addresses.isLocalhost(address) ? Addresses.OWN : address;
-    // A socket with the task's address could not leave the machine.
+    // Bind to the task's address only for a destination on this machine, because a socket with that
+    // address cannot reach other machines.
     if (Addresses.isOnMachine(to) && Natives.localPort(fd) == 0) {
       Natives.bind(fd, ipv6, false, Addresses.BOUND, 0);
       SHOWN_STREAMS.remove(Natives.localPort(fd));
@@ -111,7 +130,10 @@ public final class Sockets {
         Parent.ask(Parent.CONNECT, Addresses.text(to, port) + " " + Natives.localPort(fd)));
   }
 
-  /** Accepts a connection, and tells which task it comes from although all share 127.0.0.1. */
+  /**
+   * Accepts a connection, and replaces the peer address 127.0.0.1 with the address of the calling
+   * task. This is used if all tasks share 127.0.0.1.
+   */
   public static int accept(FileDescriptor fd, FileDescriptor accepted, InetSocketAddress[] peer)
       throws IOException {
     int result = Natives.accept(fd, accepted, peer);
@@ -122,19 +144,26 @@ public final class Sockets {
           peer[0] = new InetSocketAddress(Addresses.literal(caller), peer[0].getPort());
         }
       } catch (IOException silent) {
-        return result; // the connection is open, and has to be handed out
+        // The connection is already accepted, so return it with its actual peer address.
+        return result;
       }
     }
     return result;
   }
 
-  /** The port that the program has asked for. */
+  /**
+   * Returns the socket's local port as the program sees it, which may differ from the port that is
+   * bound on the machine.
+   */
   public static int localPort(FileDescriptor fd) throws IOException {
     int actual = Natives.localPort(fd);
     return shownPorts(fd).getOrDefault(actual, actual);
   }
 
-  /** The task's address, also where 127.0.0.1 stands for it. */
+  /**
+   * Returns the socket's local address as the program sees it. This is the task's address even if
+   * the socket is actually bound to 127.0.0.1.
+   */
   public static InetAddress localAddress(FileDescriptor fd) throws IOException {
     InetAddress actual = Natives.localAddress(fd);
     return actual.equals(Addresses.BOUND) ? Addresses.OWN : actual;

@@ -1,11 +1,12 @@
 /**
- * The Java agent that gives a child JVM the network of its task. These classes run in the child, on
- * its boot class path, and use nothing but the JDK.
+ * The Java agent that gives a program's JVM the network of its task. These classes run in that JVM,
+ * on its boot class path, and use only the JDK. Start with {@link
+ * io.swarm4j.programs.internal.agent.Premain}.
  *
- * <p>The public methods take the place of calls inside the JDK, as {@code CallSites} lists them.
- * Nothing here initializes a class of the JDK's networking before the program does, because the
- * program may still set the system properties that those read. There are no lambdas, whose first
- * use would delay the start.
+ * <p>The public methods replace the calls inside the JDK that {@code CallSites} lists. Code in this
+ * package must not initialize the JDK's networking classes before the program does, because the
+ * program may still set system properties that those classes read. It also avoids lambdas, whose
+ * first use would delay the start.
  */
 @NullMarked
 package io.swarm4j.programs.internal.agent;
