@@ -59,8 +59,9 @@ public final class Sockets {
         throw taken;
       }
       Natives.bind(fd, ipv6, exclusive, Addresses.BOUND, 0);
-      // The program binds one port on two addresses, such as 127.0.0.1 and ::1. The first socket
-      // receives all traffic, and this one only appears to have the port.
+      // If no other process took the port, the program is binding one port on two addresses, such
+      // as 127.0.0.1 and ::1. The first socket receives all traffic, and this one only appears to
+      // have the port.
       if (!lost) {
         shownPorts(fd).put(Natives.localPort(fd), port);
         return;
