@@ -86,22 +86,31 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
 
     <!--
-      Checks; the profile jdk21 raises the first two, which need that JDK to run. NullAway's JSpecify mode stays off:
-      JDK 17 does not read type-use annotations from class files, so it would judge differently than later JDKs do.
+      The static checks. The profile "jdk21" raises the first two versions, because the newer ones need that JDK. NullAway's
+      JSpecify mode stays off, because JDK 17 does not read type-use annotations from class files and would judge differently.
     -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- what docker-java and gRPC bring along in several versions -->
+    <!-- libraries that docker-java and gRPC would bring in several versions -->
     <guava.version>33.6.0-jre</guava.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.21.0</commons-io.version>
     <commons-lang3.version>3.19.0</commons-lang3.version>
 
-    <!-- Error Prone checks that say little here -->
+    <!--
+      The checks of Error Prone that are switched off. Every other warning fails the profile "full".
+        JavaLangClash         The released API has types such as Record and Process in its own packages.
+        MissingSummary        doclint checks the Javadoc that users read, and private comments may consist of tags.
+        EffectivelyPrivate    Members of private classes keep "public" where they mirror an API.
+        StringSplitter        The fix that it suggests needs Guava, which the core must not depend on.
+        AnnotateFormatMethod  The annotation would add Error Prone to the class path of users.
+        InlineMeSuggester     The same holds for @InlineMe.
+    -->
     <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF</errorprone.off>
+    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/full/generated-(test-)?sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</errorprone>
 
     <!-- plugins -->
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
@@ -128,12 +137,22 @@
 
     <output.directory>target</output.directory>
     <skipTests>false</skipTests>
-    <!-- Tests are short: the optimizing compiler and a concurrent collector cost them more than they bring. -->
+    <!-- Saves time when only the jars are needed. Unlike maven.test.skip, it still creates the test jars that modules depend on. -->
+    <skipTestCompilation>false</skipTestCompilation>
+    <!-- Tests are short, so the optimizing compiler and a concurrent collector would cost more than they save. -->
     <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.argLine>
-    <!-- The JVMs that share a module's test classes. -->
+    <!-- The number of JVMs that share the test classes of a module. -->
     <surefire.forkCount>2</surefire.forkCount>
-    <!-- The tiers of tests, as expressions of JUnit tags: see CONTRIBUTING.md. -->
-    <excludedGroups>integration</excludedGroups>
+    <!-- The output of tests goes to surefire-reports/*-output.txt. Set this to false to watch it. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Set this to true to print a line for each test class. -->
+    <surefire.printSummary>false</surefire.printSummary>
+    <!-- The tiers of tests are selected by JUnit tags; see CONTRIBUTING.md. The default is the fast tier. -->
+    <test.tier>fast</test.tier>
+    <excludedGroups>slow | integration</excludedGroups>
+    <full.groups>slow</full.groups>
+    <!-- The phase of the steps that only the default build runs. The profiles that add the tools set it to "none". -->
+    <fast.tier.phase>verify</fast.tier.phase>
   </properties>
 
   <dependencyManagement>
@@ -318,7 +337,7 @@
         <artifactId>testcontainers</artifactId>
         <version>${testcontainers.version}</version>
       </dependency>
-      <!-- Versions that are managed here do not reach users, so what would come in a second version is excluded. -->
+      <!-- Managed versions do not apply in the builds of users, so a library that would arrive in a second version is excluded. -->
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
@@ -561,7 +580,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module has: annotations for the compiler, and the test libraries. -->
+  <!-- Every module gets the annotations for the compiler, and the test libraries. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -641,38 +660,21 @@
           <configuration>
             <annotationProcessorPaths>
               <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-              <path>
                 <groupId>io.soabase.record-builder</groupId>
                 <artifactId>record-builder-processor</artifactId>
                 <version>${record-builder.version}</version>
               </path>
             </annotationProcessorPaths>
             <compilerArgs>
-              <!-- Else each text that a new JVM puts together costs it some classes. -->
+              <!-- With invokedynamic, each string concatenation makes a new JVM generate classes, which slows its start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</arg>
             </compilerArgs>
           </configuration>
           <executions>
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:OFF -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</arg>
-                </compilerArgs>
+                <skip>${skipTestCompilation}</skip>
               </configuration>
             </execution>
           </executions>
@@ -685,8 +687,9 @@
             <forkCount>${surefire.forkCount}</forkCount>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <enableOutErrElements>false</enableOutErrElements>
             <environmentVariables>
-              <!-- no registry has the helpers of Testcontainers, and no user's settings shall matter -->
+              <!-- Testcontainers must not pull its helper images, or read the settings of the user. -->
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
               <TESTCONTAINERS_DOCKERCONFIG_SOURCE>autoIgnoringUserProperties</TESTCONTAINERS_DOCKERCONFIG_SOURCE>
@@ -698,6 +701,8 @@
               <configurationParameters>
                 junit.jupiter.execution.timeout.testable.method.default = 300 s
                 junit.jupiter.execution.timeout.mode = disabled_on_debug
+                junit.jupiter.extensions.autodetection.enabled = true
+                junit.jupiter.extensions.autodetection.include = io.swarm4j.testing.*
               </configurationParameters>
             </properties>
           </configuration>
@@ -706,7 +711,7 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
           <configuration>
-            <!-- A jar that another build has left has its descriptor already, and gets none again. -->
+            <!-- Moditect would skip a jar from an earlier build, because that jar has a module descriptor already. -->
             <forceCreation>true</forceCreation>
             <archive>
               <manifestEntries>
@@ -717,8 +722,8 @@
         </plugin>
         <plugin>
           <!--
-            Adds the module's descriptor to its jar. So the compiler, its processors and Javadoc work on the class path, and
-            libraries that are packed into a jar need no names there.
+            Adds the module descriptor to the finished jar. The compiler, its processors and Javadoc can therefore use the class
+            path, and the libraries that are shaded into a jar need no module names.
           -->
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
@@ -777,7 +782,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <!-- To these files the JVMs of a module's tests add what they find: see FeatureReport. -->
+            <!-- The test JVMs append to these files (see FeatureReport), so each run must begin without them. -->
             <id>reports-of-earlier-tests</id>
             <phase>process-test-classes</phase>
             <goals>
@@ -791,7 +796,7 @@
                   <includes>
                     <include>features.txt</include>
                     <include>skipped-tests.txt</include>
-                    <include>surefire-reports/*.xml</include>
+                    <include>surefire-reports/*</include>
                     <include>scenario*.txt</include>
                     <include>scenarios.html</include>
                   </includes>
@@ -806,6 +811,7 @@
         <executions>
           <execution>
             <id>build-environment</id>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -817,45 +823,8 @@
                 <requireMavenVersion>
                   <version>[3.9,)</version>
                 </requireMavenVersion>
-                <dependencyConvergence/>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Main code calls no method of the JDK that depends on the default locale, charset or time zone. -->
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <version>${forbiddenapis-plugin.version}</version>
-        <configuration>
-          <bundledSignatures>
-            <bundledSignature>jdk-unsafe</bundledSignature>
-          </bundledSignatures>
-          <excludes>
-            <exclude>**/jmh_generated/**</exclude>
-          </excludes>
-        </configuration>
-        <executions>
-          <execution>
-            <id>default-locale-charset-and-time-zone</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>
@@ -864,50 +833,146 @@
 
   <profiles>
     <profile>
-      <!--
-        ./mvnw -Pquick ...: no Error Prone, no format check, no slow tests. It has an output folder of its own, so that a full
-        build does not take over classes that were never checked.
-      -->
+      <!-- The default build, but in target/quick. The script examples/run uses it, so that it never disturbs another build. -->
       <id>quick</id>
       <properties>
         <output.directory>target/quick</output.directory>
-        <excludedGroups>slow | integration</excludedGroups>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Also builds the maintainers' tools: benchmarks, fault injection, the soak test and the comparison with Docker. -->
+      <id>tools</id>
+      <modules>
+        <module>examples/tools</module>
+      </modules>
+      <properties>
+        <fast.tier.phase>none</fast.tier.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!--
+        Runs what the default build leaves out: the static checks, the slow tests and the tests of the tools. It has its own
+        output folder, because the compiler would otherwise reuse classes that Error Prone has never checked.
+      -->
+      <id>full</id>
+      <modules>
+        <module>examples/tools</module>
+      </modules>
+      <properties>
+        <output.directory>target/full</output.directory>
+        <test.tier>slow</test.tier>
+        <groups>${full.groups}</groups>
+        <excludedGroups>integration</excludedGroups>
+        <fast.tier.phase>none</fast.tier.phase>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-XDstringConcat=inline</arg>
-                </compilerArgs>
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.self="override"/>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.children="append">
+                <arg>-Xdoclint:all,-missing</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+              </compilerArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>${errorprone} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>one-version-of-each-library</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <dependencyConvergence/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Main code must call no method of the JDK that depends on the default locale, charset or time zone. -->
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>${forbiddenapis-plugin.version}</version>
+            <configuration>
+              <bundledSignatures>
+                <bundledSignature>jdk-unsafe</bundledSignature>
+              </bundledSignatures>
+              <excludes>
+                <exclude>**/jmh_generated/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-locale-charset-and-time-zone</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
-      <!-- Only the tests that need more than a JDK: root, engines, browsers, CLIs, peers. -->
+      <!-- Runs only the tests that need more than a JDK: root, Docker Engines, a browser, clients or the peers of benchmarks. -->
       <id>integration</id>
+      <modules>
+        <module>examples/tools</module>
+      </modules>
       <properties>
+        <test.tier>integration</test.tier>
         <groups>integration</groups>
         <excludedGroups/>
+        <fast.tier.phase>none</fast.tier.phase>
       </properties>
     </profile>
     <profile>
-      <!-- What Maven Central asks for: sources, Javadoc and a bill of materials. .ci/release signs and checks them. -->
+      <!-- Adds what Maven Central requires: sources, Javadoc and a bill of materials. .ci/release signs and checks them. -->
       <id>release</id>
       <build>
         <plugins>
@@ -946,8 +1011,8 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>${javadoc-plugin.version}</version>
             <configuration>
-              <legacyMode>true</legacyMode> <!-- the class path -->
-              <!-- the packages named internal, and those marked @Internal -->
+              <legacyMode>true</legacyMode> <!-- Uses the class path instead of the module path. -->
+              <!-- Leaves out the packages that are named internal or marked @Internal. -->
               <excludePackageNames>
                 *.internal:*.internal.*:
                 io.swarm4j.agent.protocol:io.swarm4j.dispatcher:io.swarm4j.orchestrator:
@@ -992,7 +1057,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Where nobody watches, a skipped test is a failure. The tests' FeatureReport writes the file. -->
+      <!-- In CI, a skipped test fails the build. FeatureReport writes the file when a test is skipped. -->
       <id>ci</id>
       <activation>
         <property>
@@ -1038,7 +1103,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- google-java-format 1.28.0 does not run here, and a later version might format differently. -->
+      <!-- google-java-format 1.28.0 does not run on these JDKs, and a later version might format differently. -->
       <id>jdk25</id>
       <activation>
         <jdk>[25,)</jdk>

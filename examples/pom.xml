@@ -13,7 +13,7 @@
   <artifactId>swarm4j-examples</artifactId>
 
   <name>Swarm4J Examples</name>
-  <description>Runnable programs, sample applications and benchmarks.</description>
+  <description>Runnable programs and sample applications.</description>
 
   <properties>
     <module.name>io.swarm4j.examples</module.name>
@@ -39,33 +39,54 @@
       <scope>compile</scope>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <!-- The examples of the manual and the Javadoc are compiled against these. -->
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-jackson</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm4j-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <!-- The class path of the script `run`, which stands beside this file. -->
+        <!-- Copies the class path that the script examples/run uses. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -83,7 +104,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Jars that got a module's descriptor are readable by their owner only, but others may run the examples, too. -->
+        <!-- Moditect leaves jars readable by their owner only, but other users must be able to run the examples too. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -101,13 +122,13 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- This module is built last: what is to be said of the tests of all stands at the end of the build. -->
+        <!-- This module is built last unless the tools are built, so it prints the summary of the tests. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>report-on-tests</id>
-            <phase>verify</phase>
+            <phase>${fast.tier.phase}</phase>
             <goals>
               <goal>java</goal>
             </goals>
@@ -118,6 +139,7 @@
               <arguments>
                 <argument>${maven.multiModuleProjectDirectory}</argument>
                 <argument>${output.directory}</argument>
+                <argument>${test.tier}</argument>
               </arguments>
             </configuration>
           </execution>

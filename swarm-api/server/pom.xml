@@ -144,6 +144,37 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- The smoke test of the archive: it unpacks, and its launcher jar finds the libraries that it names. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>archive-starts</id>
+            <phase>${fast.tier.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target>
+                <property name="unpacked" value="${project.build.directory}/unpacked"/>
+                <untar src="${project.build.directory}/${project.build.finalName}.tar.gz" dest="${unpacked}" compression="gzip"/>
+                <java jar="${unpacked}/swarm4j-${project.version}/lib/swarm4j.jar" fork="true" outputproperty="printed">
+                  <arg value="--version"/>
+                </java>
+                <fail message="The server's archive does not print its version, but: ${printed}">
+                  <condition>
+                    <not>
+                      <contains string="${printed}" substring="${project.version}"/>
+                    </not>
+                  </condition>
+                </fail>
+                <delete dir="${unpacked}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

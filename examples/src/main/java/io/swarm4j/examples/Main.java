@@ -1,11 +1,6 @@
 package io.swarm4j.examples;
 
 import io.swarm4j.examples.apps.SampleImages;
-import io.swarm4j.examples.bench.BenchCommand;
-import io.swarm4j.examples.compare.CompareCommand;
-import io.swarm4j.examples.faults.ClusterFaultsCommand;
-import io.swarm4j.examples.faults.FaultsCommand;
-import io.swarm4j.examples.soak.SoakCommand;
 import io.swarm4j.server.CommandLineRunner;
 import io.swarm4j.server.NodeCommand;
 import picocli.CommandLine;
@@ -17,17 +12,15 @@ import picocli.CommandLine.Option;
     name = "examples/run",
     description = "Runs the examples of Swarm4J.",
     synopsisSubcommandLabel = "<command>",
-    subcommands = {
-      Quickstart.class,
-      Up.class,
-      BenchCommand.class,
-      Simulate.class,
-      FaultsCommand.class,
-      ClusterFaultsCommand.class,
-      SoakCommand.class,
-      CompareCommand.class,
-      CommandLine.HelpCommand.class
-    })
+    footerHeading = "%nTools for maintainers, which are built when you first call one:%n",
+    footer = {
+      "  bench           Measures the speed of Swarm4J, beside its peers.",
+      "  faults          Checks that managers lose no confirmed write under faults.",
+      "  cluster-faults  Checks the guarantees of an application's cluster under faults.",
+      "  soak            Keeps a swarm busy for a long time, and looks for leaks.",
+      "  compare         Compares the answers of a node with those of Docker."
+    },
+    subcommands = {Quickstart.class, Up.class, Simulate.class, CommandLine.HelpCommand.class})
 public final class Main implements Runnable {
 
   private final CommandLine commandLine =

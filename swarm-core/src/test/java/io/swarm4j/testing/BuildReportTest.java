@@ -20,9 +20,9 @@ class BuildReportTest {
     Files.writeString(path, text);
   }
 
-  private String report() throws IOException {
+  private String report(String tier) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    BuildReport.of(root, "target").print(new PrintStream(bytes, true, UTF_8));
+    BuildReport.of(root, "target").print(new PrintStream(bytes, true, UTF_8), tier);
     return bytes.toString(UTF_8).replace("\r\n", "\n");
   }
 
@@ -38,19 +38,42 @@ class BuildReportTest {
         [engine:junit-jupiter]/[class:a.b.Mixed]/[method:browses()]: this test needs a browser
         """);
 
-    assertThat(report())
-        .isEqualTo(
+    assertThat(report("integration"))
+        .endsWith(
             """
-            Tests that were left out, by what this machine lacks:
+            These tests were skipped, because this machine lacks something:
               a browser: Mixed
               an engine: Engines, Mixed
             """);
   }
 
   @Test
-  void isEmptyIfAllTestsRan() throws IOException {
+  void namesNoSkippedTestsIfAllTestsRan() throws IOException {
     write("pom.xml", "");
 
-    assertThat(report()).isEmpty();
+    assertThat(report("integration")).isEqualTo("\nTests: 0 passed, 0 failed, 0 skipped\n");
+  }
+
+  @Test
+  void countsTheTestsOfAllModules() throws IOException {
+    write("one/pom.xml", "");
+    write("two/pom.xml", "");
+    write("one/target/surefire-reports/TEST-A.xml", "<testcase name='a'/><testcase name='b'/>");
+    write(
+        "two/target/surefire-reports/TEST-B.xml",
+        """
+        <testcase name='c'><failure type='x'><![CDATA[expected <error >]]></failure></testcase>
+        <testcase name='d'><skipped/></testcase>
+        """);
+
+    assertThat(report("fast")).contains("Tests: 2 passed, 1 failed, 1 skipped");
+  }
+
+  @Test
+  void namesTheCommandsForTheTiersThatDidNotRun() throws IOException {
+    write("pom.xml", "");
+
+    assertThat(report("fast")).contains("-Pfull verify", "-Pintegration verify", ".ci/run");
+    assertThat(report("slow")).contains("-Pintegration verify").doesNotContain("-Pfull");
   }
 }

@@ -126,15 +126,16 @@ public final class ScenarioReport implements TestExecutionListener {
   /** The rows that passed tests cover, of this module and of its siblings. */
   private Map<String, String> proven() {
     Map<String, String> proven = new LinkedHashMap<>();
-    String below = folder.getFileName().toString().equals("quick") ? "target/quick" : "target";
     Path root = Path.of("..").toAbsolutePath().normalize();
     try (Stream<Path> modules = Files.walk(root, 2)) {
       for (Path module : modules.sorted().toList()) {
-        Path file = module.resolve(below).resolve("features.txt");
-        if (Files.exists(file)) {
-          for (String line : lines(file)) {
-            String[] cells = line.split("\t");
-            proven.putIfAbsent(cells[0], module.getFileName() + ": " + cells[1]);
+        for (String output : List.of("target", "target/full", "target/quick")) {
+          Path file = module.resolve(output).resolve("features.txt");
+          if (Files.exists(file)) {
+            for (String line : lines(file)) {
+              String[] cells = line.split("\t");
+              proven.putIfAbsent(cells[0], module.getFileName() + ": " + cells[1]);
+            }
           }
         }
       }

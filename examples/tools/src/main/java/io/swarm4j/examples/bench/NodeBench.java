@@ -42,7 +42,7 @@ final class NodeBench {
   /** The archive that was built last. */
   static Optional<File> archive() {
     Path target = ExamplesHome.file("../swarm-api/server/target");
-    return Stream.of(target, target.resolve("quick"))
+    return Stream.of(target, target.resolve("quick"), target.resolve("full"))
         .map(each -> each.toFile().listFiles())
         .filter(Objects::nonNull)
         .flatMap(Stream::of)
