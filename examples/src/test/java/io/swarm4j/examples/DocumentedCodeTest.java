@@ -1,11 +1,10 @@
 package io.swarm4j.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,16 +14,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The code that the documentation shows is code that is compiled and run here. */
+/**
+ * Every block of Java in the manual compiles, and its programs print what the manual says.
+ *
+ * <p>A block either stands verbatim in a sample project or a test, or {@link ExampleCompiler}
+ * compiles it by itself. A whole program that is followed by a {@code text} block is also run.
+ */
+@Tag("slow")
 class DocumentedCodeTest {
   private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-  /** Where the code of the manual is compiled. */
+  /** Matches a block of Java and the next block, if that one holds text. */
+  private static final Pattern BLOCK_WITH_OUTPUT =
+      Pattern.compile(
+          "```java\n(.*?)```(?:(?:[^`]++|`(?!``))*+```text\n(.*?)```)?", Pattern.DOTALL);
+
+  /** The sources from which the manual may quote verbatim. */
   private static final List<String> SOURCES =
       List.of(
           "src/main/java/io/swarm4j/examples/Hello.java",
@@ -35,6 +47,8 @@ class DocumentedCodeTest {
 
   private static String code;
 
+  @TempDir Path folder;
+
   @BeforeAll
   static void readSources() throws IOException {
     StringBuilder sources = new StringBuilder();
@@ -44,7 +58,7 @@ class DocumentedCodeTest {
     code = unindented(sources.toString());
   }
 
-  /** All pages that show code. */
+  /** Returns all pages that show Java code. */
   static List<String> pages() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("../docs"))) {
       List<String> pages = new ArrayList<>(List.of("README.md"));
@@ -59,13 +73,17 @@ class DocumentedCodeTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void everyBlockIsWholeAndStandsInTheSource(String page) throws IOException {
+  void everyBlockIsWholeAndCompiles(String page) throws IOException {
     Matcher blocks = BLOCK.matcher(Files.readString(Path.of("..", page)));
     int count = 0;
     while (blocks.find()) {
       count++;
       String block = blocks.group(1);
-      assertThat(code.contains(unindented(block))).as("compiled:%n%s", block).isTrue();
+      if (!code.contains(unindented(block))) {
+        assertThat(ExampleCompiler.compile(block.stripIndent(), folder))
+            .as("%s:%n%s", page, block)
+            .isEmpty();
+      }
       assertThat(block.replace("{", ""))
           .as("with all braces closed")
           .hasSameSizeAs(block.replace("}", ""));
@@ -73,7 +91,7 @@ class DocumentedCodeTest {
     assertThat(count).isPositive();
   }
 
-  /** A file, or all files of Java in a folder. */
+  /** Returns the text of a file, or of all Java files below a folder. */
   private static String read(Path source) throws IOException {
     try (Stream<Path> files = Files.walk(source)) {
       StringBuilder code = new StringBuilder();
@@ -84,26 +102,59 @@ class DocumentedCodeTest {
     }
   }
 
-  /** The lines without leading blanks: in the text they are indented differently. */
+  /** Strips each line, because the manual indents code differently from the sources. */
   private static String unindented(String code) {
     return code.lines().map(String::strip).collect(Collectors.joining("\n", "", "\n"));
   }
 
-  @Test
-  @Timeout(60)
-  void theExampleOfTheReadmePrintsAGreetingForEachNode() throws Exception {
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
+  static List<Arguments> programs() throws IOException {
+    List<Arguments> programs = new ArrayList<>();
+    for (String page : pages()) {
+      Matcher block = BLOCK_WITH_OUTPUT.matcher(Files.readString(Path.of("..", page)));
+      while (block.find()) {
+        String source = block.group(1);
+        if (block.group(2) != null
+            && ExampleCompiler.isWholeFile(source)
+            && source.contains("static void main(")) {
+          programs.add(arguments(page, ExampleCompiler.className(source), source, block.group(2)));
+        }
+      }
+    }
+    return programs;
+  }
 
-    PrintStream before = System.out;
-    System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+  @ParameterizedTest(name = "{1} of {0}")
+  @MethodSource("programs")
+  @Timeout(180)
+  void everyProgramPrintsWhatTheManualSays(String page, String name, String source, String expected)
+      throws IOException, InterruptedException {
+    assertThat(ExampleCompiler.compile(source, folder)).as(page).isEmpty();
+    Path output = folder.resolve("output.txt");
+    Path log = folder.resolve("log.txt");
+
+    Process program =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dlogback.configurationFile=logback.xml", // This one logs to standard error.
+                "-cp",
+                folder + File.pathSeparator + System.getProperty("java.class.path"),
+                name)
+            .directory(folder.toFile())
+            .redirectOutput(output.toFile())
+            .redirectError(log.toFile())
+            .start();
     try {
-      Hello.main(new String[0]);
+      int status = program.waitFor();
+      assertThat(status).as("%s of %s:%n%s", name, page, Files.readString(log)).isZero();
     } finally {
-      System.setOut(before);
+      program.descendants().forEach(ProcessHandle::destroyForcibly);
+      program.destroyForcibly();
     }
 
-    List<String> lines = output.toString(StandardCharsets.UTF_8).lines().toList();
-    assertThat(lines)
-        .containsExactlyInAnyOrder("hello from web.1", "hello from web.2", "hello from web.3");
+    assertThat(Files.readAllLines(output))
+        .as("%s of %s", name, page)
+        .containsExactlyInAnyOrderElementsOf(expected.lines().toList());
   }
 }
