@@ -10,9 +10,14 @@ permissions:
 
 jobs:
   linux:
+    # The parts of .ci/run are independent, so they run in parallel.
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [fast, full, integration, samples]
     runs-on: ubuntu-latest
-    timeout-minutes: 120
-    # The check installs packages of Debian, and runs Docker Engines in network namespaces.
+    timeout-minutes: 75
+    # The check installs Debian packages, and runs Docker Engines in network namespaces.
     container:
       image: debian:12
       options: --privileged --init
@@ -20,16 +25,16 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps unzip
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.part }}
 
-  quick:
+  other-systems:
     strategy:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
-    continue-on-error: true # until they have passed once
+    continue-on-error: true # These jobs have never run. Remove this line once they pass.
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -37,5 +42,5 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: ./mvnw -B -ntp -Pquick test
+      - run: ./mvnw -B -ntp verify
         shell: bash
