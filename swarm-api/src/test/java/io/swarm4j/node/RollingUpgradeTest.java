@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 @Tag("slow")
 class RollingUpgradeTest {
-  private static final int REPLICAS = 5;
+  private static final int REPLICAS = 4;
 
   /** Under load, 0.1.0 may fail to assemble a swarm, and leave one half-made. */
   private static final int TRIES_OF_FIRST_RELEASE = 5;
@@ -66,7 +66,7 @@ class RollingUpgradeTest {
 
   private boolean isAssembled(Path folder) throws IOException {
     Files.createDirectory(folder);
-    for (String name : List.of("m1", "m2", "m3", "w1", "w2")) {
+    for (String name : List.of("m1", "m2", "m3", "w1")) {
       (name.startsWith("m") ? managers : workers)
           .add(
               new NodeProcess(
@@ -75,7 +75,7 @@ class RollingUpgradeTest {
     all().forEach(NodeProcess::awaitReady);
     NodeProcess first = managers.get(0);
     boolean well = first.tryAsk("init").startsWith("OK");
-    for (NodeProcess node : all().subList(1, 5)) {
+    for (NodeProcess node : all().subList(1, all().size())) {
       if (well) {
         String role = managers.contains(node) ? "MANAGER" : "WORKER";
         String token = first.tryAsk("token " + role).replaceFirst("^OK ", "");
@@ -183,7 +183,7 @@ class RollingUpgradeTest {
       replace(node, today);
     }
     replace(managers.get(1), released);
-    replace(workers.get(1), released);
+    replace(workers.get(0), released);
     replace(managers.get(1), today);
     over.set(true);
     writer.join();

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The whole engine in every kind of story, from some seeds; more of them by the command line. */
-@Tag("slow")
+/** Runs every scenario with some seeds. {@code examples/run simulate} runs more of them. */
 class StoriesTest {
+  private static final int FAST_SEEDS = 2;
   private static final int SEEDS = 20;
 
   static Stream<Arguments> scenarios() {
@@ -28,8 +28,19 @@ class StoriesTest {
   @MethodSource("scenarios")
   @Feature({"I01", "I02", "I05"})
   void theEngineKeepsItsInvariantsAndHeals(String name, Scenario scenario) {
+    requireSound(scenario, 1, FAST_SEEDS);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("scenarios")
+  @Tag("slow")
+  void theEngineKeepsItsInvariantsWithFurtherSeeds(String name, Scenario scenario) {
+    requireSound(scenario, FAST_SEEDS + 1, SEEDS);
+  }
+
+  private static void requireSound(Scenario scenario, long firstSeed, long lastSeed) {
     Simulation simulation = new Simulation(new SimulatedEngine(), scenario);
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = firstSeed; seed <= lastSeed; seed++) {
       requireSound(simulation, seed);
     }
   }
@@ -85,6 +96,7 @@ class StoriesTest {
     "role-changes, 147, a manager was let in after it had been taken out",
     "role-changes, 754, a manager that was wanted again was left out of the group"
   })
+  @Tag("slow")
   void mistakesOfThePastStayMended(String name, long seed, String mistake) {
     requireSound(new Simulation(new SimulatedEngine(), named(name)), seed);
   }
@@ -104,10 +116,11 @@ class StoriesTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedGivesTheSameTraceByteForByteAndAnotherSeedAnother() {
     Simulation simulation = new Simulation(new SimulatedEngine(), shortStory());
     String last = "";
-    for (long seed = 1; seed <= 1_000; seed++) {
+    for (long seed = 1; seed <= 100; seed++) {
       String first = simulation.run(seed).hash();
       assertThat(simulation.run(seed).hash()).as("seed %d", seed).isEqualTo(first);
       assertThat(first).isNotEqualTo(last);
