@@ -51,11 +51,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The code that the guide to embedding shows. */
 @Timeout(60)
+@Tag("slow")
 class EmbeddingTest {
   private final List<String> printed = new ArrayList<>();
 

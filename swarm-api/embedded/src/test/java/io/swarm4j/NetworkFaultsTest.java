@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client on w1 and an echo server on w2, under each fault and on each way between them. */
 @Timeout(60)
+@Tag("slow")
 class NetworkFaultsTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int TIMEOUT_MILLIS = 60;

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * interval of health checks, protect their networks, and leave old fields out of their answers.
  */
 @Timeout(60)
+@Tag("slow")
 class NewerEnginesTest {
   private static final Overlay OVERLAY =
       new Overlay(4097, Subnet.parse("10.7.0.0/24"), Ip.parse("10.7.0.254"), List.of());

@@ -28,12 +28,14 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that is sent entries which it has already, by a leader that this test plays. */
 @Timeout(120)
+@Tag("slow")
 class DuplicateAppendFilterTest {
   private static final long TERM = 1;
 

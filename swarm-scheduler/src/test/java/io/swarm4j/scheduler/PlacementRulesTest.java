@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What holds for every swarm: placement against the rules in their plainest form, on random swarms.
  */
+@Tag("slow")
 class PlacementRulesTest {
   private static final int SWARMS = 120;
 

@@ -27,11 +27,13 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The sample applications do on a swarm what they are there to show. */
 @Timeout(60)
+@Tag("slow")
 class SampleAppsTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

@@ -13,10 +13,12 @@ import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The application may bring libraries older than the Engine API can do with, or leave them out. */
+@Tag("slow")
 class UnfitLibraryTest {
 
   @ParameterizedTest

@@ -16,12 +16,14 @@ import io.swarm4j.stream.LogQuery;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes are told which devices of their node they have. */
 @Timeout(60)
+@Tag("slow")
 class DevicesTest {
   @TempDir Path dir;
 

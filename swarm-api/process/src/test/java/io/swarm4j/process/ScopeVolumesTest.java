@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @DisabledOnOs(OS.WINDOWS)
+@Tag("slow")
 class ScopeVolumesTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import picocli.CommandLine;
 
 /** An operator manages scopes and their certificates through a node's socket. */
 @Timeout(120)
+@Tag("slow")
 class ScopeCommandsTest {
   private final Swarm swarm = Swarm.builder().network(false).start();
   @TempDir Path folder;

@@ -33,6 +33,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 
 @Timeout(120)
+@Tag("slow")
 class SwarmClusterAutoConfigurationTest {
   @TempDir Path root;
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * lost. Each time the log must open by itself, with all that was acknowledged and nothing that was
  * not written.
  */
+@Tag("slow")
 class PowerFailureTest {
   private static final OpenOptions OPTIONS =
       OpenOptions.defaults().segmentBytes(4_096).preallocatedBytes(1_500);

@@ -22,6 +22,7 @@ import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whatever users, orchestrator and agents do, in whichever order: what is allocated is what living
  * holders have, and who lacks something says so.
  */
+@Tag("slow")
 class AllocatorPropertyTest {
   private static final int STEPS = 400;
 

@@ -33,6 +33,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's sessions over real connections. */
 @Timeout(120)
+@Tag("slow")
 class RemoteManagersTest {
   private final Time time = new RealTime();
   private final BlockingQueue<NetworkDelta> deltas = new LinkedBlockingQueue<>();
