@@ -8,12 +8,14 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
 /**
- * Keeps the static factories that released builders had. RecordBuilder generates one factory with
- * all components, so a new component would remove the former signature. This step of the build
- * appends it to the generated source, and compiles that source again.
+ * A build step that restores the static factory methods that generated builders had in earlier
+ * releases. RecordBuilder generates a single factory that takes all record components, so adding a
+ * component would remove the released signature. This step appends the released signature to the
+ * generated source and recompiles that source.
  *
- * <p>Arguments: the folder of generated sources, the folder of classes, the class path, and a list
- * of {@code record:count}, the number of components that a record had in a release.
+ * <p>The arguments are the directory of generated sources, the directory of classes, the class
+ * path, and a whitespace-separated list of {@code record:count} pairs. The count is the number of
+ * components that the record had in a release.
  */
 final class FormerFactories {
   private FormerFactories() {}
@@ -36,7 +38,7 @@ final class FormerFactories {
         ToolProvider.getSystemJavaCompiler().run(null, null, null, javac.toArray(String[]::new)));
   }
 
-  /** Those of the generated factory, each with its type. */
+  /** Returns the parameter declarations (type and name) of the generated factory method. */
   private static List<String> parameters(String record, String source) {
     Matcher factory =
         Pattern.compile("public static " + record + " " + record + "\\(([^{]*)\\) \\{")

@@ -5,7 +5,10 @@ import io.swarm4j.model.Internal;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** On whose behalf this thread asks something of the swarm. */
+/**
+ * Holds the name of the actor, that is, the user or client on whose behalf the current thread sends
+ * requests to the swarm.
+ */
 @Internal
 public final class Actor {
   private static final int MAX_LENGTH = 128;
@@ -13,16 +16,21 @@ public final class Actor {
 
   private Actor() {}
 
-  /** The name; empty for the program itself. */
+  /**
+   * Returns the name of the current thread's actor, or an empty string if the embedding program is
+   * acting for itself.
+   */
   public static String current() {
     return CURRENT.get();
   }
 
   /**
-   * Does something on behalf of a named actor.
+   * Runs {@code work} on the calling thread on behalf of the named actor, and then restores the
+   * previous actor.
    *
-   * @param name empty for the program itself
-   * @throws io.swarm4j.model.InvalidSpecException if the name is too long or has control characters
+   * @param name the actor's name, or an empty string for the embedding program itself
+   * @throws io.swarm4j.model.InvalidSpecException if the name is longer than 128 characters or
+   *     contains control characters
    */
   public static <T> T as(String name, Supplier<T> work) {
     Check.of("actor")
@@ -45,7 +53,10 @@ public final class Actor {
     }
   }
 
-  /** The same function, on whichever thread it is called, on behalf of whom this one acts for. */
+  /**
+   * Wraps a function so that it runs on behalf of the current thread's actor, on whichever thread
+   * it is later called.
+   */
   public static <A, B> Function<A, B> keep(Function<A, B> next) {
     String name = current();
     return name.isEmpty() ? next : argument -> as(name, () -> next.apply(argument));

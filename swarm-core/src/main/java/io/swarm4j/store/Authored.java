@@ -5,10 +5,11 @@ import io.swarm4j.model.Internal;
 import java.util.List;
 
 /**
- * What an actor has changed in a transaction, apart from what the engine made of it.
+ * Attributes objects that were written in a transaction to the user or client that requested the
+ * write. Follow-up writes of the orchestrator are not included.
  *
- * @param actor who has asked for it, such as the name in a client's certificate
- * @param objects what the request wrote
+ * @param actor the name of the requester, such as the name in a client's certificate
+ * @param objects the ids of the objects that the request wrote
  */
 @Internal
 public record Authored(String actor, List<Id> objects) {}

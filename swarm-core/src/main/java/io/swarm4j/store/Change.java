@@ -6,20 +6,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One object before and after; exactly one of the two is null for a creation or a deletion.
+ * The creation, update or deletion of one stored object. At least one of the two components is
+ * non-null.
  *
- * @param before null if the object was created
- * @param after null if the object was deleted
+ * @param before the object before the change, or null if it was created
+ * @param after the object after the change, or null if it was deleted
  */
 public record Change(@Nullable StoreObject before, @Nullable StoreObject after) {
 
-  /** The object's identity. */
+  /** Returns the id of the changed object. */
   public Id id() {
     return Objects.requireNonNull(after != null ? after : before, "a change has at least one side")
         .id();
   }
 
-  /** The object as it is now, or as it last was. */
+  /** Returns the object after the change or, if it was deleted, the object before the change. */
   public StoreObject latest() {
     return Objects.requireNonNull(after != null ? after : before, "a change has at least one side");
   }

@@ -15,49 +15,62 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Committed changes in order, kept for a while, so that a watcher can resume without a gap where it
- * left off.
+ * Delivers committed changes to watchers in order. Recent commits are retained, so that a watcher
+ * can resume from an earlier revision without a gap.
  *
- * <p>All watchers read the same ring, each with a cursor of its own: a slow one delays no other and
- * costs no memory; it is told when it has fallen out of the ring. Thread-safe.
+ * <p>All watchers read the same ring buffer, each with its own cursor and on its own executor. A
+ * slow watcher therefore delays no other watcher and uses no extra memory. In exchange, a watcher
+ * that falls behind the oldest retained commit is closed and notified through {@link
+ * Listener#lost}.
+ *
+ * <p>This class is thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
 
   /**
-   * What is kept may take up about as many bytes: a hundred thousand changes of tasks, if the heap
-   * is large.
+   * Approximate heap limit for retained commits, in bytes. With a large heap, this holds about
+   * 100,000 task changes.
    */
   private static final long KEPT_BYTES = HeapShare.of(12, 4L << 20, 64L << 20);
 
-  /** What is older than this takes up no more than {@link #OLD_BYTES}. */
+  /**
+   * Age after which a commit is retained only if the total retained size is within {@link
+   * #OLD_BYTES}.
+   */
   private static final Duration KEPT_TIME = Duration.ofMinutes(5);
 
   private static final long OLD_BYTES = 4L << 20;
 
-  /** About what the views of a commit do not share with those of the next. */
+  /** Estimated heap overhead of retaining one commit, in bytes. */
   private static final int BYTES_OF_COMMIT = 1024;
 
   private final Object lock = new Object();
   private final List<Watch> watches = new ArrayList<>();
   private final long mostKept;
   private Commit[] ring;
-  private long first = 1; // oldest revision kept
-  private long last; // newest revision published
-  private long kept; // about as many bytes
+  private long first = 1; // The oldest retained revision.
+  private long last; // The newest published revision.
+  private long kept; // Estimated heap size of the retained commits, in bytes.
   private boolean closed;
 
-  /** The feed that keeps the commits, if this one shows a scope's part of them. */
+  /**
+   * The underlying feed if this feed is a filtered view for one scope, or null if this feed retains
+   * the commits itself.
+   */
   private final @Nullable ChangeFeed source;
 
   private final @Nullable ScopeId scope;
 
-  /** A feed without commits. */
+  /** Creates an empty feed. */
   public ChangeFeed() {
     this(null, null, KEPT_BYTES);
   }
 
-  /** A feed that keeps few commits, for watchers that start afresh when they are lost. */
+  /**
+   * Creates a feed that retains only a few commits, for watchers that can reload the state when
+   * they fall behind.
+   */
   static ChangeFeed small() {
     return new ChangeFeed(null, null, OLD_BYTES);
   }
@@ -70,35 +83,44 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   /**
-   * The same changes as one scope sees them, with views that are confined to it.
+   * Returns a feed that delivers only the changes that are visible to one scope. The views in its
+   * commits are confined to that scope, too.
    *
-   * @param id null for the default scope
+   * @param id the id of the scope, or null for the default scope
    */
   public ChangeFeed in(@Nullable ScopeId id) {
     return new ChangeFeed(this, id, 0);
   }
 
-  /** Gets committed changes, one call at a time, on the executor given to {@link #watch}. */
+  /**
+   * Receives committed changes. Its methods are called one at a time, on the executor that was
+   * passed to {@link #watch}.
+   */
   public interface Listener {
 
-    /** What one commit changed and the filter let through; never empty. */
+    /**
+     * Called for each commit that has at least one change accepted by the watch's filter.
+     *
+     * @param changes the changes of the commit that the filter accepted; never empty
+     */
     void changed(Commit commit, List<Change> changes);
 
     /**
-     * The watcher fell so far behind that changes after {@code revision} are no longer kept; the
-     * watch has ended. Take a new view and watch from there.
+     * Called when the watcher has fallen so far behind that the changes after {@code revision} are
+     * no longer retained. The watch is closed. To continue, take a new view and watch from its
+     * revision.
      */
     void lost(long revision);
   }
 
   /**
-   * Watches all changes after a revision.
+   * Registers a listener for the changes that are committed after the given revision.
    *
-   * @param after revision that the caller has seen, usually that of a {@link View}
-   * @param filter which changes are wanted
-   * @param executor where the listener is called
-   * @return ends the watch; no call begins after it was closed
-   * @throws ConflictException if changes after that revision are no longer kept
+   * @param after the last revision that the caller has seen, usually the revision of a {@link View}
+   * @param filter selects the changes to deliver
+   * @param executor the executor on which the listener is called
+   * @return a handle that cancels the watch; no listener call starts after it has been closed
+   * @throws ConflictException if the changes after that revision are no longer retained
    */
   public AutoCloseable watch(
       long after, Predicate<Change> filter, Executor executor, Listener listener) {
@@ -122,8 +144,9 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   /**
-   * Watches all changes for a listener that starts afresh whenever it is lost. It is told so at
-   * once if changes after {@code after} are no longer kept.
+   * Registers a listener for all changes after the given revision. Unlike {@link #watch}, this
+   * method does not throw if those changes are no longer retained, but calls {@link Listener#lost}
+   * immediately. It suits listeners that reload the state whenever they fall behind.
    */
   public AutoCloseable follow(long after, Executor executor, Listener listener) {
     if (source != null) {
@@ -138,8 +161,9 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   /**
-   * A feed of the commits of several replicas of one state, each from the replica that has it
-   * first. It continues while any of them does. To be made before they are opened.
+   * Creates a feed that merges the commits of several replicas of the same state. Each commit is
+   * published once, when the first replica applies it, so the feed continues as long as any replica
+   * does. Call this method before the stores are opened.
    */
   public static ChangeFeed ofNewest(List<Store> replicas) {
     ChangeFeed merged = new ChangeFeed();
@@ -161,7 +185,7 @@ public final class ChangeFeed implements AutoCloseable {
       newest = last;
     }
     if (commit.revision() > newest + 1) {
-      restart(commit.revision() - 1); // that replica began with a snapshot
+      restart(commit.revision() - 1); // The replica skipped revisions by loading a snapshot.
     }
     if (commit.revision() > newest) {
       publish(commit);
@@ -199,7 +223,8 @@ public final class ChangeFeed implements AutoCloseable {
   private static long weight(Commit commit) {
     long bytes = BYTES_OF_COMMIT;
     for (Change change : commit.changes()) {
-      // What a change leads to is in the state, or counts when it is replaced in turn.
+      // For an update, only the replaced object counts. The new object is part of the current
+      // state, and is counted when a later change replaces it.
       long own =
           change.before() == null
               ? Footprint.of(change.after())
@@ -217,7 +242,10 @@ public final class ChangeFeed implements AutoCloseable {
     ring = larger;
   }
 
-  /** Forgets all; changes continue after {@code revision}. */
+  /**
+   * Discards all retained commits. The next published commit must be the one after {@code
+   * revision}.
+   */
   void restart(long revision) {
     List<Watch> wake;
     synchronized (lock) {
@@ -230,7 +258,10 @@ public final class ChangeFeed implements AutoCloseable {
     wake.forEach(Watch::wake);
   }
 
-  /** The same where what follows belongs to another state: all watchers have to start afresh. */
+  /**
+   * Discards all retained commits and reports a loss to every watcher, even to one that is up to
+   * date. Used when the following commits belong to a different state.
+   */
   void restartForAll(long revision) {
     synchronized (lock) {
       watches.forEach(watch -> watch.stale = true);

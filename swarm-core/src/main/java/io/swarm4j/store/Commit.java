@@ -5,20 +5,24 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One committed step of the state.
+ * A committed transaction, together with the states before and after it.
  *
- * @param revision the revision that it led to
- * @param at when the leader made it
- * @param requests numbers of other managers' requests that are part of it
- * @param changes what changed, each object once
- * @param before the state before
- * @param after the state after
+ * @param revision the revision that the commit produced
+ * @param at the time at which the leader created the transaction
+ * @param requests the numbers of the requests that other managers forwarded and that this commit
+ *     contains
+ * @param changes the changes, at most one per object
+ * @param before the state before the commit
+ * @param after the state after the commit
  */
 @Internal
 public record Commit(
     long revision, Instant at, List<Long> requests, List<Change> changes, View before, View after) {
 
-  /** The same for keeping: its states do not hold on to history that was dropped since. */
+  /**
+   * Returns a copy whose views have no change history, so that retaining the commit does not keep
+   * expired history in memory.
+   */
   Commit withoutHistory() {
     return new Commit(
         revision,

@@ -26,13 +26,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a scope sees of the state. Each sees its own objects. The default scope, which is the
- * operator's, also sees nodes, cluster and scopes as they are; a named scope sees its own {@link
- * Scope}, and of nodes and cluster only what explains its tasks.
+ * The visibility rule that restricts a view or transaction to one scope (tenant).
+ *
+ * <p>Every scope sees its own objects. The default scope belongs to the operator, and also sees the
+ * nodes, the cluster and all scopes in full. A named scope sees its own {@link Scope} object, and
+ * reduced copies of the nodes and the cluster that contain only the data needed to explain its
+ * tasks.
+ *
+ * <p>Instances are immutable and can be used on any thread. All scopes share the same tables and
+ * are filtered on each read, so confining a state copies nothing.
  */
 @Internal
 public final class Confinement {
-  /** Hides nothing. */
+  /** The rule that hides nothing. */
   static final Confinement NONE = new Confinement(null, false);
 
   private static final Confinement DEFAULT = new Confinement(Scope.DEFAULT, false);
@@ -50,17 +56,26 @@ public final class Confinement {
     return scope.isEmpty() ? DEFAULT : new Confinement(scope, false);
   }
 
-  /** The whole state behind a view. What it shows of other scopes must not reach a tenant. */
+  /**
+   * Returns the unconfined state that underlies a view. Callers must not expose objects of other
+   * scopes to a tenant.
+   */
   public static View whole(View view) {
     return view.whole();
   }
 
-  /** The same for a transaction. */
+  /**
+   * Returns the unconfined transaction that underlies {@code tx}. Callers must not expose objects
+   * of other scopes to a tenant.
+   */
   public static Transaction whole(Transaction tx) {
     return tx instanceof ScopedTransaction scoped ? scoped.whole() : tx;
   }
 
-  /** The same for either. */
+  /**
+   * Returns the unconfined state that underlies a view or transaction. Callers must not expose
+   * objects of other scopes to a tenant.
+   */
   public static State whole(State state) {
     if (state instanceof View view) {
       return whole(view);
@@ -69,28 +84,29 @@ public final class Confinement {
   }
 
   /**
-   * What one scope sees of a state: no object if that scope is gone, also where another has its
-   * name now.
+   * Confines a view to the scope with the given id. If that scope has been deleted, the result
+   * contains no scoped objects, even if a new scope has the same name.
    *
-   * @param id null for the default scope
+   * @param id the id of the scope, or null for the default scope
    */
   public static View of(View whole, @Nullable ScopeId id) {
     if (id == null) {
       return whole.in(Scope.DEFAULT);
     }
     Scope scope = whole.scope(id);
-    return whole.in(scope == null ? "." + id : scope.name()); // no name begins with a dot
+    // No real scope name starts with a dot.
+    return whole.in(scope == null ? "." + id : scope.name());
   }
 
   /**
-   * A view with the objects of its scope, and the nodes as they are: to judge where tasks may run.
-   * Those nodes must not reach a tenant.
+   * Returns a view that is confined to the same scope but shows the nodes in full, for evaluating
+   * where tasks may run. Callers must not expose these nodes to a tenant.
    */
   public static View withNodes(View view) {
     return view.rule().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;
   }
 
-  /** The services of all scopes that may hold one of some published ports. */
+  /** Returns the services of all scopes that may be using one of the given published ports. */
   public static List<Service> publishers(State state, Collection<Integer> ports) {
     State whole = whole(state);
     if (!(whole instanceof StateReader reader)) {
@@ -102,17 +118,19 @@ public final class Confinement {
     return ids.stream().map(id -> (Service) Objects.requireNonNull(whole.object(id))).toList();
   }
 
-  /** Everything that a named scope has but its tasks, which follow their services. */
+  /**
+   * Returns all objects of a named scope except its tasks, whose lifecycle follows their services.
+   */
   public static List<StoreObject> members(Transaction tx, String scope) {
     StoreTransaction whole = (StoreTransaction) whole(tx);
     return whole.objectTables().scopes().owned(scope, StoreObject.class, whole::object);
   }
 
   /**
-   * A listener to all changes that passes on what one scope sees of them.
+   * Wraps a listener so that it receives only the changes that are visible to one scope.
    *
-   * @param filter which of those are wanted
-   * @param id null for the default scope
+   * @param filter selects which of the visible changes are delivered
+   * @param id the id of the scope, or null for the default scope
    */
   public static ChangeFeed.Listener of(
       ChangeFeed.Listener listener, Predicate<Change> filter, @Nullable ScopeId id) {
@@ -144,7 +162,7 @@ public final class Confinement {
         commit.revision(), commit.at(), List.of(), rule.changes(commit.changes()), before, after);
   }
 
-  /** The scope in which names are resolved. */
+  /** Returns the name of the scope in which object names are resolved. */
   String scope() {
     return scope == null ? Scope.DEFAULT : scope;
   }
@@ -157,13 +175,19 @@ public final class Confinement {
     return scope == null;
   }
 
-  /** Whether it confines to a named scope. */
+  /**
+   * Returns whether this rule confines to a named scope, as opposed to the default scope or no
+   * scope.
+   */
   boolean isTenant() {
     return scope != null && !scope.isEmpty();
   }
 
-  /** An object as it is seen; null if it is hidden. */
-  @SuppressWarnings("unchecked") // a node stays a node, and the cluster a cluster
+  /**
+   * Returns the object as this scope sees it: unchanged, as a reduced copy, or null if it is
+   * hidden.
+   */
+  @SuppressWarnings("unchecked") // A reduced copy has the type of the original.
   <T extends StoreObject> @Nullable T own(@Nullable T object) {
     if (scope == null || object == null || object.scope().equals(scope)) {
       return object;
@@ -175,12 +199,12 @@ public final class Confinement {
     return object instanceof Scope stored && stored.name().equals(scope) ? object : null;
   }
 
-  /** The cluster as it is seen. */
+  /** Returns the cluster object as this scope sees it. A named scope gets a reduced copy. */
   Cluster cluster(Cluster cluster) {
     return isTenant() ? outline(cluster) : cluster;
   }
 
-  /** Those of some objects that are seen. */
+  /** Returns the given objects as this scope sees them, omitting the hidden objects. */
   <T extends StoreObject> List<T> own(List<T> objects) {
     if (scope == null) {
       return objects;
@@ -195,7 +219,10 @@ public final class Confinement {
     return seen;
   }
 
-  /** The scopes that are seen. */
+  /**
+   * Returns the visible scopes. A named scope sees only itself, and the default scope sees all
+   * scopes.
+   */
   List<Scope> scopes(ScopeTable table) {
     List<Scope> seen = new ArrayList<>();
     if (!isTenant()) {
@@ -206,7 +233,10 @@ public final class Confinement {
     return seen;
   }
 
-  /** Those of some changes that make a difference to what is seen. */
+  /**
+   * Returns the given changes as this scope sees them, omitting changes that have no visible
+   * effect.
+   */
   List<Change> changes(List<Change> changes) {
     List<Change> seen = new ArrayList<>();
     for (Change change : changes) {
@@ -239,7 +269,9 @@ public final class Confinement {
         null);
   }
 
-  /** Only the settings that govern the services of a tenant. */
+  /**
+   * Returns a copy of the cluster object with only the settings that affect a tenant's services.
+   */
   private static Cluster outline(Cluster cluster) {
     ClusterSpec spec = cluster.spec();
     ClusterSpec shown =

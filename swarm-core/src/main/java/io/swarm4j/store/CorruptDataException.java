@@ -3,7 +3,8 @@ package io.swarm4j.store;
 import io.swarm4j.model.SwarmException;
 
 /**
- * Stored data is not what was written: damaged, foreign, or of a version that is not understood.
+ * Thrown when stored data cannot be read because it is damaged, was not written by this swarm, or
+ * has an unsupported version.
  */
 public class CorruptDataException extends SwarmException {
   private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package io.swarm4j.store;
 
 import java.util.Iterator;
 
-/** Iterates over one side of the entries under a cursor: the keys, or the values. */
+/** Iterates over either the keys or the values of the entries that a {@link TrieCursor} visits. */
 final class ElementIterator<E> implements Iterator<E> {
   private final TrieCursor cursor;
   private final boolean values;
@@ -18,7 +18,7 @@ final class ElementIterator<E> implements Iterator<E> {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the collection that made the cursor vouches for the type
+  @SuppressWarnings("unchecked") // The owning collection guarantees the element type.
   public E next() {
     cursor.requireNext();
     E element = (E) (values ? cursor.value() : cursor.key());

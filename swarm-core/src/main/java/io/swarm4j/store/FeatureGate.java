@@ -11,12 +11,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps out of the state what some node of the swarm does not understand, and raises the swarm's
- * feature level when something needs it and all nodes know it.
+ * Prevents writes that some node of the swarm could not read. The feature level is the version of
+ * the stored data format. When a write needs a higher level and all nodes support that level, this
+ * class raises the swarm's level in the same transaction.
  */
 @Internal
 public final class FeatureGate {
-  /** Made at first use: only a swarm below the latest level needs it. */
+  /**
+   * Holds the codec so that it is created lazily. Only a swarm below the latest feature level needs
+   * it.
+   */
   private static final class Older {
     private static final RecordCodec CODEC = RecordCodec.create();
   }
@@ -24,10 +28,12 @@ public final class FeatureGate {
   private FeatureGate() {}
 
   /**
-   * The form in which an object may be written.
+   * Returns the object in a form that can be stored at the swarm's feature level. If there is no
+   * such form, raises the feature level first.
    *
-   * @param before what is stored of it; null if it is new
-   * @throws ConflictException if it needs a level that some nodes do not know, naming them
+   * @param before the currently stored version of the object, or null if the object is new
+   * @throws ConflictException if the object needs a level that some nodes do not support; the
+   *     message names those nodes
    */
   static <T extends StoreObject> T admit(Transaction tx, T object, @Nullable StoreObject before) {
     int level = tx.cluster().featureLevel();
@@ -42,7 +48,7 @@ public final class FeatureGate {
     }
   }
 
-  @SuppressWarnings("unchecked") // an older form of an object has the same type
+  @SuppressWarnings("unchecked") // An older form of an object has the same type.
   private static <T extends StoreObject> T older(
       T object, @Nullable StoreObject before, int level) {
     T form = (T) Older.CODEC.atLevel(StoreObject.class, object, before, level);
@@ -52,10 +58,11 @@ public final class FeatureGate {
   }
 
   /**
-   * Raises the swarm's level to the newest one: no node of an earlier version can be a member any
-   * more.
+   * Raises the swarm's feature level to the latest level. Afterwards, nodes that support only an
+   * earlier level can no longer be members.
    *
-   * @throws ConflictException if some nodes do not know it, naming them
+   * @throws ConflictException if some nodes do not support the latest level; the message names
+   *     those nodes
    */
   public static void finishUpgrade(Transaction tx) {
     if (tx.cluster().featureLevel() < FeatureLevel.LATEST) {

@@ -11,11 +11,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state as the data plane of one node sees it, whichever role the node has: what a manager in
- * the same process commits, or the part of it that a manager elsewhere tells a worker.
+ * The copy of the swarm's state that a node's data plane reads, regardless of the node's role. On a
+ * manager, it follows the commits of the local store. On a worker, it holds the subset of the state
+ * that a remote manager sends.
  *
- * <p>While a manager is followed its revisions are the manager's; on a worker they are no higher
- * than those of the manager that tells it. Thread-safe.
+ * <p>While a local store is followed, the revisions are those of the store. On a worker, the
+ * revisions are never higher than those of the sending manager. This class is thread-safe.
  */
 @Internal
 public final class FollowedState implements AutoCloseable {
@@ -23,23 +24,23 @@ public final class FollowedState implements AutoCloseable {
   private volatile View view = View.EMPTY;
   private @Nullable Following source;
 
-  /** The revision of a manager's state that what is known here is as new as. */
+  /** The manager revision that the local copy is up to date with. */
   private long known;
 
-  /** The newest state. */
+  /** Returns the latest state. */
   public View view() {
     return view;
   }
 
-  /** Reports each change. */
+  /** Returns the feed that reports each change of this state. */
   public ChangeFeed feed() {
     return feed;
   }
 
   /**
-   * Follows a manager of this process from now on, until that is closed.
+   * Starts following the store of a manager in this process, until the returned handle is closed.
    *
-   * @param executor runs one task after the other
+   * @param executor runs the updates; it must run its tasks sequentially
    */
   public AutoCloseable follow(Store store, Executor executor) {
     Following following = new Following(store, executor);
@@ -51,10 +52,10 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Takes in the whole of what a manager elsewhere tells; ignored while one of this process is
-   * followed.
+   * Replaces the state with a full copy received from a remote manager. Does nothing while a local
+   * store is followed.
    *
-   * @param revision of the manager's state
+   * @param revision the revision of the manager's state
    */
   public synchronized void restart(long revision, List<StoreObject> objects) {
     if (source == null) {
@@ -63,9 +64,10 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Takes in what an earlier process of the node knew, unless anything is known by now.
+   * Initializes the state with the objects that the node saved before it restarted. Does nothing if
+   * a state has already been received or a local store is followed.
    *
-   * @return whether it was taken
+   * @return whether the objects were used
    */
   public synchronized boolean beginWith(long revision, List<StoreObject> objects) {
     if (source != null || view.revision() != 0) {
@@ -76,9 +78,10 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Takes in what has changed since; ignored while a manager of this process is followed.
+   * Applies an incremental update received from a remote manager. Does nothing while a local store
+   * is followed.
    *
-   * @param revision of the manager's state
+   * @param revision the revision of the manager's state
    */
   public synchronized void change(long revision, List<StoreObject> puts, List<Id> deletes) {
     if (source != null) {
@@ -86,7 +89,8 @@ public final class FollowedState implements AutoCloseable {
     }
     View before = view;
     LogEntry entry = new LogEntry(0, before.revision() + 1, Instant.EPOCH, puts, deletes);
-    View after = StoredHistory.forgotten(before.after(entry)); // managers keep the history
+    // Only managers keep the change history.
+    View after = StoredHistory.forgotten(before.after(entry));
     Map<Id, Change> changes = new LinkedHashMap<>();
     puts.forEach(put -> changes.put(put.id(), new Change(before.object(put.id()), put)));
     for (Id id : deletes) {
@@ -123,13 +127,19 @@ public final class FollowedState implements AutoCloseable {
     feed.close();
   }
 
-  /** Ends with the manager that is followed; what it last said stays. */
+  /**
+   * A subscription to the store of a local manager. After it is closed, the last state received
+   * remains in effect.
+   */
   private final class Following implements AutoCloseable, ChangeFeed.Listener {
     private final Store store;
     private final Executor executor;
     private @Nullable AutoCloseable watch;
 
-    /** Whether the state is one of this manager's; those of a worker have the same revisions. */
+    /**
+     * Whether the current view came from this store. The revision alone does not show this, because
+     * a view that was received as a worker can have the same revision.
+     */
     private boolean own;
 
     Following(Store store, Executor executor) {
@@ -163,7 +173,10 @@ public final class FollowedState implements AutoCloseable {
       }
     }
 
-    /** A new manager reads its log first, from the beginning. */
+    /**
+     * Checks whether a state of the store should replace the current view. A new manager first
+     * replays its log from the beginning, so its state can be older than the current view.
+     */
     private boolean isNews(View state) {
       return state.revision() >= known && state != view;
     }

@@ -5,24 +5,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reading side of the hash trie under {@link PersistentMap} and {@link PersistentSet}.
+ * Lookup operations of the hash trie that backs {@link PersistentMap} and {@link PersistentSet}.
  *
- * <p>The trie consumes the mixed hash of a key from its top bit downwards, six bits a level. A
- * subtree is either
+ * <p>The trie consumes the mixed hash of a key from the most significant bit downwards, six bits
+ * per level. A subtree is either:
  *
  * <ul>
- *   <li>a <em>bucket</em>, an {@code Object[]} of at most {@link #BUCKET_LIMIT} entries in unsigned
- *       order of their mixed hashes (more only when all 32 bits are equal), or
- *   <li>a {@link TrieNode}, where it holds more entries than that.
+ *   <li>a <em>bucket</em>, which is an {@code Object[]} of at most {@link #BUCKET_LIMIT} entries in
+ *       unsigned order of their mixed hashes (it holds more only if all 32 bits are equal), or
+ *   <li>a {@link TrieNode}, if the subtree has more entries than that.
  * </ul>
  *
- * An entry takes {@code width} array elements: key and value in a map, the key alone in a set.
- * Since the number of entries decides the form, equal contents have equal shapes, whatever the
- * history; and since slots are taken from the top of the hash, a walk through the slots visits
- * entries in unsigned order of their mixed hashes.
+ * <p>An entry takes {@code width} array elements: the key and the value in a map, or only the key
+ * in a set. The number of entries determines the form of a subtree, so tries with equal contents
+ * have the same shape regardless of how they were built. Because slots are taken from the top of
+ * the hash, a traversal visits entries in unsigned order of their mixed hashes.
  *
- * <p>Buckets are what makes the trie small: most entries of a large trie live in the lowest level,
- * a few in a slot, where a full node would cost more than the entries themselves.
+ * <p>Buckets keep the trie small. Most entries of a large trie are at the lowest level, with a few
+ * entries per slot, where a full node would use more memory than the entries themselves.
  */
 final class HashTrie {
   static final int BUCKET_LIMIT = 8;
@@ -35,10 +35,12 @@ final class HashTrie {
   private HashTrie() {}
 
   /**
-   * The hash by which keys are placed: a bijection of {@code hashCode()}, so that distinct hash
-   * codes stay distinct, which lets the low bits of weak hash codes reach the top. Tasks are placed
-   * so that those made together share their paths: what one transaction writes of them, it copies
-   * once.
+   * Returns the hash that determines a key's position in the trie. It is a bijection of {@code
+   * hashCode()} that mixes the low bits into the high bits, so distinct hash codes stay distinct
+   * and weak hash codes are spread out.
+   *
+   * <p>Task ids use their locality value instead. Tasks that were created together then share trie
+   * paths, so a transaction that writes them copies each path only once.
    */
   static int hash(Object key) {
     if (key instanceof TaskId id) {
@@ -49,12 +51,18 @@ final class HashTrie {
     return h * 0x85EBCA6B;
   }
 
-  /** The slot of a hash, as a single bit, in a node that lies {@code depth} bits below the root. */
+  /**
+   * Returns a mask with one bit set for the slot that a hash occupies in a node {@code depth} bits
+   * below the root.
+   */
   static long slotBit(int hash, int depth) {
     return 1L << ((hash << depth) >>> SLOT_SHIFT);
   }
 
-  /** The last element of the key's entry (a map's value, a set's stored key), or null if absent. */
+  /**
+   * Looks up a key, and returns its value (in a map) or the stored key (in a set). Returns null if
+   * the key is absent.
+   */
   static @Nullable Object get(Object root, int width, Object key) {
     Objects.requireNonNull(key, "key");
     int hash = hash(key);
@@ -77,13 +85,15 @@ final class HashTrie {
   }
 
   /**
-   * The position of the key's entry in a bucket, or -1.
+   * Returns the array index of the key's entry in a bucket, or -1 if the key is absent.
    *
-   * <p>Each look at a stored key is a likely cache miss, a look at the reference to it is not: the
-   * key is often the stored one itself. Otherwise, since entries are sorted by hash, and hashes are
-   * spread evenly, the bits of the hash below the bucket tell about where to look.
+   * <p>Dereferencing a stored key is likely to miss the CPU cache, so this method first compares
+   * references, which often finds the key. Otherwise it searches outwards from a position estimated
+   * from the hash. The estimate is good because entries are sorted by hash and hashes are evenly
+   * distributed.
    *
-   * @param hashBelow the bits of the mixed hash that the path has not consumed, shifted to the top
+   * @param hashBelow the bits of the mixed hash that the path to the bucket has not consumed,
+   *     shifted to the most significant position
    */
   static int find(Object[] bucket, int width, Object key, int hashBelow) {
     int length = bucket.length;

@@ -9,12 +9,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the history of large commits beside the manager's loop, which sets the pace when thousands
- * of tasks change. What it does not come to in time, that loop packs itself, with the same result.
+ * Compacts the change history of large commits on a background loop. This takes work off the
+ * manager's loop, which is the bottleneck when thousands of tasks change. The manager's loop
+ * compacts any batch that this class has not processed in time, with the same result.
  */
 @Internal
 public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
-  /** Most bursts are over by then, and their tasks need not share a processor with this. */
+  /**
+   * Delay before the history is compacted. Most bursts of changes are over by then, so compaction
+   * does not compete with them for the processor.
+   */
   private static final Duration DELAY = Duration.ofSeconds(1);
 
   private final Supplier<Loop> loops;
@@ -24,9 +28,9 @@ public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
   private boolean closed;
 
   /**
-   * For {@link Store#onCommit}.
+   * Creates a packer, to be registered with {@link Store#onCommit}.
    *
-   * @param loops makes its loop when there is work for the first time; most swarms never have any
+   * @param loops creates the background loop when it is first needed; most swarms never need it
    */
   public HistoryPacker(Supplier<Loop> loops) {
     this.loops = loops;
@@ -65,7 +69,7 @@ public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
       open = loop;
     }
     if (open != null) {
-      open.close(); // waits for work that takes the lock
+      open.close(); // Outside the lock, because this waits for work that takes the lock.
     }
   }
 }

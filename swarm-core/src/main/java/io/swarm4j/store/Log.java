@@ -6,86 +6,101 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What puts transactions in one order that survives: in memory, in a file, or replicated.
+ * Puts transactions into a single total order and commits them. Implementations work in memory,
+ * write to a file, or replicate the entries.
  *
  * <p>A log delivers the same entries in the same order to the {@link Replica} of every manager.
- * Thread-safe.
+ * Proposals are asynchronous, so a leader can have several in flight. Implementations are
+ * thread-safe.
  */
 @Internal
 public interface Log extends AutoCloseable {
 
   /**
-   * Starts: hands the newest snapshot and all entries after it to {@code replica}, then each entry
-   * as it commits.
+   * Opens the log. Delivers the newest snapshot and all later entries to {@code replica}, and then
+   * delivers each new entry when it is committed.
    *
-   * @throws io.swarm4j.model.SwarmException if what is stored can not be read, with what to do
+   * @throws io.swarm4j.model.SwarmException if the stored data cannot be read; the message says
+   *     what to do
    */
   void open(Replica replica);
 
   /**
-   * Asks for an entry to be committed. Proposals of one leader commit in the order in which they
-   * were made. After a failure this manager leads no more until {@link Replica#leadershipGained} is
-   * called again.
+   * Proposes an entry for commit. The proposals of one leader are committed in the order in which
+   * they were made. After a proposal fails, this manager is no longer the leader until {@link
+   * Replica#leadershipGained} is called again.
    *
-   * @return completes once the entry is committed and was handed to the replica; fails with {@link
-   *     UnavailableException} if it was not, or if that is not known
+   * @return a stage that completes when the entry has been committed and delivered to the replica,
+   *     or fails with {@link UnavailableException} if the entry was not committed or the outcome is
+   *     unknown
    */
   CompletionStage<Void> propose(LogEntry entry);
 
   /**
-   * Number of changed objects from which a transaction on top of {@code head} is full.
+   * Returns the number of changes at which a transaction on top of {@code head} is considered full.
    *
-   * <p>It bounds how long one turn may take, and what one entry may weigh where it travels.
+   * <p>This limit bounds the duration of one iteration of the control loop, and the size of an
+   * entry that is sent to other managers.
    */
   int fullEntrySize(State head);
 
   /**
-   * How long ago this manager sent the latest message that a majority has answered. No later leader
-   * was elected before that moment. Zero for a log whose leader cannot be replaced without knowing.
-   * Does not block.
+   * Returns the time since this manager sent the latest message that a majority has acknowledged.
+   * No newer leader can have been elected before that message was sent. Returns zero if the leader
+   * of this log cannot be replaced without noticing. Does not block.
    */
   default Duration unconfirmedFor() {
     return Duration.ZERO;
   }
 
-  /** Ends the log; what was proposed and not committed fails. Idempotent. */
+  /**
+   * Closes the log and fails the proposals that have not been committed. This method is idempotent.
+   */
   @Override
   void close();
 
-  /** What a log feeds. The log calls one method at a time, on any thread. */
+  /**
+   * Receives the committed entries and the leadership changes of a log. The log calls one method at
+   * a time, on any thread.
+   */
   interface Replica {
 
-    /** Replaces the whole state. */
+    /** Replaces the replica's entire state with a snapshot. */
     void restore(View state);
 
-    /** The next committed entry. */
+    /** Delivers the next committed entry. */
     void committed(LogEntry entry);
 
     /**
-     * The log has come into a term: an entry of an earlier one that still follows is stale, and
-     * every replica refuses it. Called at the same place between entries on every replica, with a
-     * snapshot, and when the log is opened, so that all replicas know the same term.
+     * Reports that a new leadership term has begun. Any entry of an earlier term that is delivered
+     * afterwards is stale, and every replica rejects it.
+     *
+     * <p>This method is called at the same position between entries on every replica, after a
+     * snapshot is restored, and when the log is opened, so all replicas agree on the term.
      */
     void termBegan(long term);
 
     /**
-     * This replica leads from now on, in the given term; all committed entries were handed over,
-     * and no entry of an earlier term follows.
+     * Reports that this replica is now the leader in the given term. All committed entries have
+     * been delivered, and no entry of an earlier term will follow.
      */
     void leadershipGained(long term);
 
-    /** This replica no longer leads. */
+    /** Reports that this replica is no longer the leader. */
     void leadershipLost();
 
     /**
-     * The log cannot continue, say because its disk is full: nothing follows until the manager is
-     * started again.
+     * Reports that the log has failed, for example because its disk is full. No more entries are
+     * delivered until the manager is restarted.
      *
-     * @param why with what to do
+     * @param why the failure, with a message that says what to do
      */
     default void failed(UnavailableException why) {}
 
-    /** The newest committed state, for a snapshot. Any thread. */
+    /**
+     * Returns the latest committed state, from which the log writes a snapshot. May be called on
+     * any thread.
+     */
     View state();
   }
 }

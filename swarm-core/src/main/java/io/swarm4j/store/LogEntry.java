@@ -7,18 +7,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One transaction as it stands in the log: what each changed object became.
+ * A transaction as it is recorded in the log, with the new value of each changed object.
  *
- * @param term the leader's term; an entry of an older term than the newest seen is refused by every
- *     replica alike
- * @param revision the revision that it leads to; fits only a state whose revision is one less
- * @param at when the leader made it
- * @param puts objects that were created or replaced, as stored
- * @param deletes objects that were deleted
- * @param requests numbers of requests of other managers that are part of it: how these learn that a
- *     request was carried out, whatever becomes of the answer
- * @param authors who had asked for what; empty for what the engine did by itself, and in entries of
- *     version 0.1.0
+ * @param term the leader's term; every replica rejects an entry whose term is older than the newest
+ *     term that it has seen
+ * @param revision the revision that the entry produces; the entry applies only to a state of the
+ *     preceding revision
+ * @param at the time at which the leader created the transaction
+ * @param puts the objects that were created or replaced, in their stored form
+ * @param deletes the ids of the deleted objects
+ * @param requests the numbers of the forwarded requests that the entry contains; the forwarding
+ *     manager learns from them that its request was applied, even if the response is lost
+ * @param authors the requesters of the changes; empty for changes that the orchestrator made
+ *     automatically, and in entries of version 0.1.0
  */
 @Internal
 public record LogEntry(
@@ -35,7 +36,7 @@ public record LogEntry(
     authors = authors == null ? List.of() : authors;
   }
 
-  /** A transaction without an actor. */
+  /** Creates an entry that is not attributed to any user or client. */
   public LogEntry(
       long term,
       long revision,
@@ -46,12 +47,15 @@ public record LogEntry(
     this(term, revision, at, puts, deletes, requests, List.of());
   }
 
-  /** A transaction of the leader's own. */
+  /**
+   * Creates an entry that contains no forwarded requests and is not attributed to any user or
+   * client.
+   */
   public LogEntry(long term, long revision, Instant at, List<StoreObject> puts, List<Id> deletes) {
     this(term, revision, at, puts, deletes, List.of());
   }
 
-  /** How many objects it changes. */
+  /** Returns the number of objects that this entry creates, replaces or deletes. */
   public int size() {
     return puts.size() + deletes.size();
   }

@@ -10,18 +10,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that keeps nothing: entries commit at once, on the caller's thread, and reach all managers
- * of the same JVM.
+ * A log that persists nothing. Entries are committed immediately on the caller's thread, and are
+ * delivered to all managers of the same in-memory group.
  *
- * <p>The first manager leads for as long as it is open; then the next one does.
+ * <p>The first manager to open its log is the leader until it closes the log. The next manager then
+ * takes over.
  */
 @Internal
 public final class MemoryLog implements Log {
   private static final int FULL_ENTRY = 4096;
 
   /**
-   * A transaction copies a path of the table for each object that it changes; in a large table only
-   * a large transaction has paths that share much.
+   * Scales the transaction size limit, which allows one change for this many tasks in the state. A
+   * transaction copies a trie path for each object that it changes, and in a large table only a
+   * large transaction shares much of that copying.
    */
   private static final int TASKS_PER_CHANGE = 32;
 
@@ -32,19 +34,22 @@ public final class MemoryLog implements Log {
     this.group = group;
   }
 
-  /** The log of a single manager. */
+  /** Creates a log for a single manager. */
   public static MemoryLog single() {
     return group(1).get(0);
   }
 
-  /** The log of a single manager that continues from {@code state}. */
+  /** Creates a log for a single manager that starts with the given state. */
   public static MemoryLog startingAt(View state) {
     Group group = new Group();
     group.start = state;
     return new MemoryLog(group);
   }
 
-  /** The logs of managers that share one state; the first leads. */
+  /**
+   * Creates one log for each of several managers that share a state. The first log to be opened
+   * becomes the leader.
+   */
   public static List<MemoryLog> group(int managers) {
     Group group = new Group();
     List<MemoryLog> logs = new ArrayList<>();
@@ -73,7 +78,9 @@ public final class MemoryLog implements Log {
 
   @Override
   public CompletionStage<Void> propose(LogEntry entry) {
-    synchronized (group) { // a manager that joins gets each entry once: in its snapshot or after it
+    // The lock ensures that a joining manager receives each entry exactly once, either in its
+    // snapshot or afterwards.
+    synchronized (group) {
       if (group.leading != this || entry.term() != group.term) {
         return CompletableFuture.failedFuture(
             new UnavailableException("this manager does not lead in term " + entry.term()));

@@ -2,11 +2,13 @@ package io.swarm4j.store;
 
 import java.util.Locale;
 
-/** Stored data is whole, and of a version that only a newer release reads. */
+/** Thrown when stored data is intact, but has a version that only a newer release can read. */
 public final class NewerDataException extends CorruptDataException {
   private static final long serialVersionUID = 1L;
 
-  /** Says why, naming both versions. */
+  /**
+   * Creates an exception with a message that should name both the stored and the supported version.
+   */
   public NewerDataException(String message, Throwable cause) {
     super(message, cause);
   }
@@ -16,9 +18,11 @@ public final class NewerDataException extends CorruptDataException {
   }
 
   /**
-   * A file has another format.
+   * Creates an exception for a file whose format version is not supported.
    *
-   * @param file names it
+   * @param file the name of the file, for the message
+   * @param found the format version of the file
+   * @param known the format version that this release reads
    */
   public static NewerDataException format(String file, int found, int known) {
     return new NewerDataException(
@@ -30,7 +34,10 @@ public final class NewerDataException extends CorruptDataException {
             known));
   }
 
-  /** The same with the file or directory that holds the data. */
+  /**
+   * Returns a copy of this exception whose message starts with the file or directory that contains
+   * the data.
+   */
   public NewerDataException in(Object place) {
     return new NewerDataException(place + ": " + getMessage(), this);
   }

@@ -15,14 +15,20 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** All objects of one state but its tasks: a table for each kind, and the indexes. Immutable. */
-@SuppressWarnings("EnumOrdinal") // an array is the fastest map of kinds to copy
+/**
+ * The immutable tables of one state, with one table for each kind of object, and their indexes.
+ * Tasks are stored separately, in {@link Tables}.
+ */
+@SuppressWarnings("EnumOrdinal") // An array is cheaper to copy than any map.
 final class ObjectTables {
   static final ObjectTables EMPTY = empty();
 
   private final Cluster cluster;
 
-  /** By the ordinal of their kind. Those of the cluster and of tasks stay empty. */
+  /**
+   * The tables, indexed by the ordinal of their {@link StoredKind}. The tables for the cluster and
+   * for tasks are always empty.
+   */
   private final PersistentMap<? extends Id, ? extends StoreObject>[] tables;
 
   private final PersistentMap<Name, Id> names;
@@ -30,7 +36,9 @@ final class ObjectTables {
   private final ScopeTable scopes;
   private final RecordTable records;
 
-  /** Takes the array over. */
+  /**
+   * Takes ownership of the {@code tables} array and modifies it, so the caller must pass a copy.
+   */
   private ObjectTables(
       Cluster cluster,
       PersistentMap<? extends Id, ? extends StoreObject>[] tables,
@@ -49,7 +57,7 @@ final class ObjectTables {
     tables[StoredKind.RECORD.ordinal()] = records.byId();
   }
 
-  @SuppressWarnings("unchecked") // Java makes no array of a generic type
+  @SuppressWarnings("unchecked") // Java cannot create an array of a generic type.
   private static ObjectTables empty() {
     var tables =
         (PersistentMap<Id, StoreObject>[]) new PersistentMap<?, ?>[StoredKind.values().length];
@@ -83,12 +91,15 @@ final class ObjectTables {
     return records;
   }
 
-  @SuppressWarnings("unchecked") // an id of another kind finds nothing
+  @SuppressWarnings("unchecked") // A lookup with an id of another kind returns null.
   PersistentMap<Id, StoreObject> table(StoredKind kind) {
     return (PersistentMap<Id, StoreObject>) tables[kind.ordinal()];
   }
 
-  /** Any object but a task or the cluster. */
+  /**
+   * Returns the object with the given id, or null if there is none. Tasks and the cluster object
+   * are not found here.
+   */
   @Nullable StoreObject get(Id id) {
     return table(StoredKind.of(id)).get(id);
   }
@@ -98,12 +109,13 @@ final class ObjectTables {
     return id == null ? null : table(kind).get(id);
   }
 
-  /** The tables after a change. */
-  @SuppressWarnings("ReferenceEquality") // a table that was not written is the same one
+  /** Returns the tables that result from applying a change. */
+  @SuppressWarnings("ReferenceEquality") // An unchanged table is the same instance.
   ObjectTables after(Change change) {
     StoredKind kind = StoredKind.of(change.id());
     StoreObject after = change.after();
-    RecordTable newRecords = records.after(change); // an object of any kind can have an owner
+    // An object of any kind can be owned by a record.
+    RecordTable newRecords = records.after(change);
     if (kind == StoredKind.TASK && newRecords == records) {
       return this;
     }
@@ -111,7 +123,7 @@ final class ObjectTables {
     Cluster newCluster = cluster;
     VolumeTable newVolumes = volumes;
     switch (kind) {
-      case TASK, SCOPE, RECORD -> {} // in tables with further indexes
+      case TASK, SCOPE, RECORD -> {} // These kinds have separate tables with extra indexes.
       case CLUSTER -> newCluster = (Cluster) Objects.requireNonNull(after);
       case VOLUME ->
           newVolumes =
@@ -159,7 +171,7 @@ final class ObjectTables {
     return next == null ? names.remove(former) : names.put(former, next.id());
   }
 
-  /** The same without what secrets, configs, records and usage accounts hold. */
+  /** Returns a copy without the secrets, configs, records and usage accounts. */
   ObjectTables withoutPayloads() {
     var kept = tables.clone();
     for (StoredKind kind : List.of(StoredKind.SECRET, StoredKind.CONFIG, StoredKind.USAGE)) {
@@ -168,14 +180,20 @@ final class ObjectTables {
     return new ObjectTables(cluster, kept, names, volumes, scopes, RecordTable.EMPTY);
   }
 
-  /** The scopes, and these kinds without their names. */
+  /**
+   * Returns a copy that contains only the scopes and the tables of the given kinds. The name index
+   * is empty.
+   */
   ObjectTables only(List<StoredKind> kinds) {
     var kept = EMPTY.tables.clone();
     kinds.forEach(kind -> kept[kind.ordinal()] = table(kind));
     return new ObjectTables(EMPTY.cluster, kept, EMPTY.names, EMPTY.volumes, scopes, EMPTY.records);
   }
 
-  /** Whether no object of these kinds was written between both; takes constant time. */
+  /**
+   * Returns whether no object of the given kinds was written between this state and {@code other}.
+   * Takes constant time.
+   */
   @SuppressWarnings("ReferenceEquality")
   boolean shares(List<StoredKind> kinds, ObjectTables other) {
     for (StoredKind kind : kinds) {
@@ -200,7 +218,7 @@ final class ObjectTables {
     return List.of(cluster, List.of(tables), names, volumes, scopes, records);
   }
 
-  /** Key of the name index. */
+  /** A key of the case-insensitive name index. */
   record Name(String scope, StoredKind kind, String lowerCase) {
     static Name of(String scope, StoredKind kind, String name) {
       return new Name(scope, kind, name.toLowerCase(Locale.ROOT));
@@ -211,7 +229,10 @@ final class ObjectTables {
       return object == null || name == null ? null : of(object.scope(), kind, name);
     }
 
-    /** Not the record's own, which would take the enum's identity hash and differ between runs. */
+    /**
+     * Declared together with {@code hashCode}, because the generated hash code would use the enum's
+     * identity hash, which differs between runs.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Name that

@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What is large in the state: contents of secrets, configs and records, and texts that users give.
+ * Measures the potentially large parts of stored objects: the contents of secrets, configs and
+ * records, and user-supplied text such as labels.
  */
 final class Payloads {
 
@@ -23,7 +24,10 @@ final class Payloads {
 
   private Payloads() {}
 
-  /** Bytes that an object carries beside its description. */
+  /**
+   * Returns the size in bytes of the content of a secret, config or record, or 0 for any other
+   * object.
+   */
   static int bytes(StoreObject object) {
     if (object instanceof Config config) {
       return config.spec().data().size();
@@ -34,8 +38,9 @@ final class Payloads {
   }
 
   /**
-   * What a change weighs while it waits for the history: the bytes that it brings, or a share of a
-   * large object that it holds on to.
+   * Estimates the bytes that a change retains until the history compacts it. The result is the size
+   * of the content and text that the change adds or, if that is greater, a quarter of the size of a
+   * large object that the change keeps in memory.
    */
   static long bytes(Change change) {
     long held = Footprint.of(change.before() == null ? change.after() : change.before());

@@ -8,22 +8,23 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash map in which a changed map shares all but the changed path with the one it was
- * made from.
+ * An immutable hash map with structural sharing. A modified map shares everything but the modified
+ * path with the original.
  *
- * <p>Taking a snapshot costs nothing, since every map is one. Single changes go through {@link
- * #put} and {@link #remove}; many changes go through an {@link Editor}, which copies each path once
- * instead of once per change.
+ * <p>Every map is a snapshot, so snapshots are free. Use {@link #put} and {@link #remove} for
+ * single changes. For many changes, use an {@link Editor}, which copies each path once instead of
+ * once per change.
  *
- * <p>Iteration visits entries in an order that depends on the keys' {@code hashCode} alone: not on
- * the history of the map, and two entries keep their relative order whatever else comes and goes.
- * Only keys with equal hash codes follow one another in the order in which they were put. With keys
- * whose hash code is a function of their value, iteration is therefore the same in every run.
+ * <p>The iteration order depends only on the keys' {@code hashCode}, not on how the map was built.
+ * Two entries keep their relative order when other entries are added or removed. Only keys with
+ * equal hash codes are visited in insertion order. If hash codes depend only on the keys' values,
+ * the order is therefore the same in every run.
  *
- * <p>Neither keys nor values are null. Instances are safe for use by any number of threads.
+ * <p>Null keys and values are not permitted. This class is thread-safe.
  *
- * @param <K> the keys, immutable, with {@code equals} and {@code hashCode} by value
- * @param <V> the values; replacing a value by the identical object is no change
+ * @param <K> the key type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode} by value
+ * @param <V> the value type; replacing a value with the same instance leaves the map unchanged
  */
 @Internal
 public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
@@ -38,8 +39,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     this.size = size;
   }
 
-  /** The map without entries. */
-  @SuppressWarnings("unchecked") // it never gives out a key or value
+  /** Returns the empty map. */
+  @SuppressWarnings("unchecked") // The empty map never returns a key or value.
   public static <K, V> PersistentMap<K, V> empty() {
     return (PersistentMap<K, V>) EMPTY;
   }
@@ -52,8 +53,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return size == 0;
   }
 
-  /** The value of a key, or null where the key is absent. */
-  @SuppressWarnings("unchecked") // only values of type V are ever put
+  /** Returns the value for the key, or null if the key is absent. */
+  @SuppressWarnings("unchecked") // Only values of type V are stored.
   public @Nullable V get(K key) {
     return (V) HashTrie.get(root, WIDTH, key);
   }
@@ -62,14 +63,17 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return HashTrie.get(root, WIDTH, key) != null;
   }
 
-  /** A map with this entry; this same map, if it has the identical value already. */
+  /**
+   * Returns a map that also contains the given entry. Returns this map if the key is already mapped
+   * to the same instance.
+   */
   public PersistentMap<K, V> put(K key, V value) {
     TrieEdit edit = new TrieEdit(WIDTH, root, size);
     edit.put(key, value);
     return with(edit);
   }
 
-  /** A map without this key; this same map, if it does not have the key. */
+  /** Returns a map without the given key. Returns this map if the key is absent. */
   public PersistentMap<K, V> remove(K key) {
     TrieEdit edit = new TrieEdit(WIDTH, root, size);
     edit.remove(key);
@@ -83,13 +87,13 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return edit.size() == 0 ? empty() : new PersistentMap<>(edit.root(), edit.size());
   }
 
-  /** An editor that starts with the entries of this map, which itself stays as it is. */
+  /** Returns an editor that starts with the entries of this map. Edits do not affect this map. */
   public Editor<K, V> edit() {
     return new Editor<>(this);
   }
 
-  /** Calls the action for each entry; allocates nothing per entry. */
-  @SuppressWarnings("unchecked") // only entries of type K, V are ever put
+  /** Calls the action for each entry, without allocating an object per entry. */
+  @SuppressWarnings("unchecked") // Only keys of type K and values of type V are stored.
   public void forEach(BiConsumer<? super K, ? super V> action) {
     for (TrieCursor at = new TrieCursor(WIDTH, root); at.hasNext(); at.advance()) {
       action.accept((K) at.key(), (V) at.value());
@@ -106,7 +110,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
       }
 
       @Override
-      @SuppressWarnings("unchecked") // only entries of type K, V are ever put
+      @SuppressWarnings("unchecked") // Only keys of type K and values of type V are stored.
       public Map.Entry<K, V> next() {
         cursor.requireNext();
         Map.Entry<K, V> entry = Map.entry((K) cursor.key(), (V) cursor.value());
@@ -116,17 +120,20 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     };
   }
 
-  /** The keys; a view that allocates nothing per key. */
+  /** Returns a view of the keys. Iterating over it does not allocate an object per key. */
   public Iterable<K> keys() {
     return () -> new ElementIterator<>(new TrieCursor(WIDTH, root), false);
   }
 
-  /** The values, in the order of their keys; a view that allocates nothing per value. */
+  /**
+   * Returns a view of the values, in the order of their keys. Iterating over it does not allocate
+   * an object per value.
+   */
   public Iterable<V> values() {
     return () -> new ElementIterator<>(new TrieCursor(WIDTH, root), true);
   }
 
-  /** Whether the other object is a persistent map with equal entries. */
+  /** Returns whether the other object is a persistent map with equal entries. */
   @Override
   public boolean equals(@Nullable Object other) {
     if (this == other) {
@@ -162,10 +169,10 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * A map that is being changed: each node is copied at most once between two calls of {@link
-   * #freeze}.
+   * A mutable editor for making many changes to a persistent map. Each trie node is copied at most
+   * once between two calls of {@link #freeze}.
    *
-   * <p>Not safe for use by several threads at once. The maps that it freezes are.
+   * <p>An editor is not thread-safe, but the maps that it produces are.
    */
   public static final class Editor<K, V> {
     private final TrieEdit edit;
@@ -184,8 +191,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
       return edit.size() == 0;
     }
 
-    /** The value of a key, or null where the key is absent. */
-    @SuppressWarnings("unchecked") // only values of type V are ever put
+    /** Returns the value for the key, or null if the key is absent. */
+    @SuppressWarnings("unchecked") // Only values of type V are stored.
     public @Nullable V get(K key) {
       return (V) HashTrie.get(edit.root(), WIDTH, key);
     }
@@ -194,23 +201,23 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
       return HashTrie.get(edit.root(), WIDTH, key) != null;
     }
 
-    /** Puts an entry; returns the value it replaces, or null. */
-    @SuppressWarnings("unchecked") // only values of type V are ever put
+    /** Adds or replaces an entry, and returns the previous value, or null if there was none. */
+    @SuppressWarnings("unchecked") // Only values of type V are stored.
     public @Nullable V put(K key, V value) {
       edit.own();
       return (V) edit.put(key, value);
     }
 
-    /** Removes a key; returns its value, or null where the key is absent. */
-    @SuppressWarnings("unchecked") // only values of type V are ever put
+    /** Removes a key and returns its value, or null if the key was absent. */
+    @SuppressWarnings("unchecked") // Only values of type V are stored.
     public @Nullable V remove(K key) {
       edit.own();
       return (V) edit.remove(key);
     }
 
     /**
-     * The entries as they are now, as a map that never changes; takes constant time. The editor
-     * continues from there, so that such a map also serves as a savepoint.
+     * Returns an immutable map of the current entries, in constant time. The editor remains usable,
+     * so the map can also serve as a savepoint for {@link #reset}.
      */
     public PersistentMap<K, V> freeze() {
       edit.disown();
@@ -218,7 +225,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
       return frozen;
     }
 
-    /** Continues from the given map, forgetting all changes; takes constant time. */
+    /** Discards all changes and continues editing from the given map. Takes constant time. */
     public void reset(PersistentMap<K, V> map) {
       frozen = Objects.requireNonNull(map, "map");
       edit.reset(map.root, map.size);

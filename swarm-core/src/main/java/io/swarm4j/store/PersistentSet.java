@@ -6,11 +6,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash set in which a changed set shares all but the changed path with the one it was
- * made from: {@link PersistentMap} without the values, with the same promises about iteration
- * order, null and threads.
+ * An immutable hash set with structural sharing. A modified set shares everything but the modified
+ * path with the original. The guarantees about iteration order, null and thread safety are those of
+ * {@link PersistentMap}.
  *
- * @param <E> the elements, immutable, with {@code equals} and {@code hashCode} by value
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode} by value
  */
 @Internal
 public final class PersistentSet<E> implements Iterable<E> {
@@ -25,8 +26,8 @@ public final class PersistentSet<E> implements Iterable<E> {
     this.size = size;
   }
 
-  /** The set without elements. */
-  @SuppressWarnings("unchecked") // it never gives out an element
+  /** Returns the empty set. */
+  @SuppressWarnings("unchecked") // The empty set never returns an element.
   public static <E> PersistentSet<E> empty() {
     return (PersistentSet<E>) EMPTY;
   }
@@ -43,14 +44,17 @@ public final class PersistentSet<E> implements Iterable<E> {
     return HashTrie.get(root, WIDTH, element) != null;
   }
 
-  /** A set with this element; this same set, if it has the element already. */
+  /**
+   * Returns a set that also contains the given element. Returns this set if the element is already
+   * present.
+   */
   public PersistentSet<E> add(E element) {
     TrieEdit edit = new TrieEdit(WIDTH, root, size);
     edit.put(element, element);
     return with(edit);
   }
 
-  /** A set without this element; this same set, if it does not have the element. */
+  /** Returns a set without the given element. Returns this set if the element is absent. */
   public PersistentSet<E> remove(E element) {
     TrieEdit edit = new TrieEdit(WIDTH, root, size);
     edit.remove(element);
@@ -64,18 +68,18 @@ public final class PersistentSet<E> implements Iterable<E> {
     return edit.size() == 0 ? empty() : new PersistentSet<>(edit.root(), edit.size());
   }
 
-  /** An editor that starts with the elements of this set, which itself stays as it is. */
+  /** Returns an editor that starts with the elements of this set. Edits do not affect this set. */
   public Editor<E> edit() {
     return new Editor<>(this);
   }
 
-  /** Iterates over the elements; allocates nothing per element. */
+  /** Returns an iterator that does not allocate an object per element. */
   @Override
   public Iterator<E> iterator() {
     return new ElementIterator<>(new TrieCursor(WIDTH, root), false);
   }
 
-  /** Whether the other object is a persistent set with equal elements. */
+  /** Returns whether the other object is a persistent set with equal elements. */
   @Override
   public boolean equals(@Nullable Object other) {
     if (this == other) {
@@ -111,10 +115,10 @@ public final class PersistentSet<E> implements Iterable<E> {
   }
 
   /**
-   * A set that is being changed: each node is copied at most once between two calls of {@link
-   * #freeze}.
+   * A mutable editor for making many changes to a persistent set. Each trie node is copied at most
+   * once between two calls of {@link #freeze}.
    *
-   * <p>Not safe for use by several threads at once. The sets that it freezes are.
+   * <p>An editor is not thread-safe, but the sets that it produces are.
    */
   public static final class Editor<E> {
     private final TrieEdit edit;
@@ -137,21 +141,21 @@ public final class PersistentSet<E> implements Iterable<E> {
       return HashTrie.get(edit.root(), WIDTH, element) != null;
     }
 
-    /** Adds an element; returns whether it was absent. */
+    /** Adds an element, and returns true if it was not already present. */
     public boolean add(E element) {
       edit.own();
       return edit.put(element, element) == null;
     }
 
-    /** Removes an element; returns whether it was there. */
+    /** Removes an element, and returns true if it was present. */
     public boolean remove(E element) {
       edit.own();
       return edit.remove(element) != null;
     }
 
     /**
-     * The elements as they are now, as a set that never changes; takes constant time. The editor
-     * continues from there, so that such a set also serves as a savepoint.
+     * Returns an immutable set of the current elements, in constant time. The editor remains
+     * usable, so the set can also serve as a savepoint for {@link #reset}.
      */
     public PersistentSet<E> freeze() {
       edit.disown();
@@ -159,7 +163,7 @@ public final class PersistentSet<E> implements Iterable<E> {
       return frozen;
     }
 
-    /** Continues from the given set, forgetting all changes; takes constant time. */
+    /** Discards all changes and continues editing from the given set. Takes constant time. */
     public void reset(PersistentSet<E> set) {
       frozen = Objects.requireNonNull(set, "set");
       edit.reset(set.root, set.size);

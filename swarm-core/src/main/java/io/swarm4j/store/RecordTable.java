@@ -10,10 +10,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one state, and what they own. Immutable.
+ * An immutable table of the {@link StoredRecord} objects of one state, with an index of the objects
+ * that each record owns.
  *
- * @param totals name of a scope -> what its records take, without those of reserved kinds
- * @param owned id of a record, which may be gone -> ids of the objects that name it as their owner
+ * @param totals maps a scope name to the number and size of its records, excluding the kinds that
+ *     the swarm reserves for itself
+ * @param owned maps the id of a record, which may have been deleted, to the ids of the objects that
+ *     name it as their owner
  */
 record RecordTable(
     PersistentMap<RecordId, StoredRecord> byId,
@@ -61,7 +64,10 @@ record RecordTable(
     return found;
   }
 
-  /** The table after a change of any object. */
+  /**
+   * Returns the table that results from a change. The change may concern any kind of object,
+   * because any object can have an owner.
+   */
   RecordTable after(Change change) {
     RecordTable table =
         change.latest() instanceof StoredRecord record ? with(change, record) : this;

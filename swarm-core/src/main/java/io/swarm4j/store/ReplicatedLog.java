@@ -3,23 +3,26 @@ package io.swarm4j.store;
 import io.swarm4j.model.Internal;
 import java.util.List;
 
-/** A log that several managers share, each with a copy of its own. */
+/** A log that is replicated among several managers, each of which keeps its own copy. */
 @Internal
 public interface ReplicatedLog extends Log {
 
-  /** All managers and their standing, as far as this one knows. Once the log is open. */
+  /** Returns all managers and their status, as far as this manager knows. The log must be open. */
   List<? extends Member> members();
 
-  /** A manager's standing among those who share a log, as another of them sees it. */
+  /** The status of one manager of a replicated log, as seen by the local manager. */
   interface Member {
 
-    /** Its identity. */
+    /** Returns the manager's id. */
     String id();
 
-    /** Whether it leads. */
+    /** Returns whether the manager is the leader. */
     boolean leader();
 
-    /** Whether it has been heard of lately; only the leader can tell of all. */
+    /**
+     * Returns whether a message was recently received from the manager. Only the leader knows this
+     * for all managers.
+     */
     boolean reachable();
   }
 }

@@ -7,37 +7,40 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * Makes the logs of several managers that run in one JVM and keep their state on disk. An
- * implementation is found by {@link java.util.ServiceLoader}; the artifact {@code swarm-raft} has
- * one.
+ * A factory for the logs of several managers that run in one JVM and store their state on disk. The
+ * implementation is found with {@link java.util.ServiceLoader}, and the {@code swarm-raft} artifact
+ * provides one.
  */
 @Internal
 public interface ReplicatedLogs {
 
-  /** Whether a swarm's directory holds such logs. */
+  /** Returns whether a swarm's data directory contains replicated logs. */
   boolean isIn(Path directory);
 
   /**
-   * Makes the logs of managers that begin with a given state, in place of all such logs that the
-   * swarm's directory holds; those are kept beside.
+   * Creates logs for the given managers that start with the given state. They replace any
+   * replicated logs in the swarm's directory, which are kept under another name.
    */
   void begin(Path directory, List<String> managers, View state, Time time);
 
   /**
-   * Describes the logs of all managers, in their order; nothing runs before {@link Log#open}. Those
-   * of other managers than the swarm had last begin with the newest state of the former ones.
+   * Returns an unopened log for each manager, in the order of {@code managers}. A log does not run
+   * until {@link Log#open} is called. If the swarm last ran with a different set of managers, the
+   * new logs start with the latest state of the previous managers.
    *
-   * @param directory holds a directory for each manager, which is called by its name
-   * @throws io.swarm4j.model.ConflictException if too few of the former managers' directories are
-   *     there to know the newest state
+   * @param directory the swarm's directory, which has a subdirectory named after each manager
+   * @throws io.swarm4j.model.ConflictException if too few of the previous managers' directories
+   *     exist to determine the latest state
    */
   List<? extends ReplicatedLog> of(Path directory, List<String> managers, Time time);
 
   /**
-   * The same for managers between which faults are injected.
+   * Returns an unopened log for each manager, with fault injection in the calls between the
+   * managers.
    *
-   * @param carries whether a call from one manager to another arrives; may block to delay it
-   * @throws UnsupportedOperationException if these logs cannot be cut off from each other
+   * @param carries decides whether a call from the first manager to the second is delivered; it may
+   *     block to delay the call
+   * @throws UnsupportedOperationException if the implementation does not support fault injection
    */
   default List<? extends ReplicatedLog> of(
       Path directory, List<String> managers, Time time, BiPredicate<String, String> carries) {

@@ -14,9 +14,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes back from a state, commit by commit, as far as its history reaches. Only tasks, services,
- * nodes and volumes go back. From a view of a scope it shows only what belongs to that scope, and
- * for a named one no nodes and nothing from before its creation. Not thread-safe.
+ * Reconstructs earlier states by undoing one commit at a time, as far back as the stored history
+ * reaches. Only tasks, services, nodes and volumes are reverted.
+ *
+ * <p>If the starting view is confined to a scope, only the changes of that scope are reported. A
+ * named scope sees no changes of nodes, and nothing from before its own creation. This class is not
+ * thread-safe.
  */
 @Internal
 public final class Rewind {
@@ -27,7 +30,7 @@ public final class Rewind {
   private final Map<Id, Optional<StoreObject>> past = new LinkedHashMap<>();
   private @Nullable Step next;
 
-  /** Begins at a state. */
+  /** Creates a rewind that starts at the given state. */
   public Rewind(View present) {
     this.present = present.whole();
     this.seen = present;
@@ -41,15 +44,19 @@ public final class Rewind {
     next = step != null && seen.rule().isTenant() && step.revision() <= first ? null : step;
   }
 
-  /** The commit that is taken back next; null at the beginning of the history. */
+  /**
+   * Returns the commit that {@link #back} will undo next, or null if the beginning of the history
+   * has been reached.
+   */
   public @Nullable Step next() {
     return next;
   }
 
   /**
-   * Takes a commit back; returns what it had changed.
+   * Undoes the next commit and returns the changes that the commit had made. Returns an empty list
+   * at the beginning of the history.
    *
-   * @throws CorruptDataException if what was stored of it does not fit the state
+   * @throws CorruptDataException if the stored history is inconsistent with the state
    */
   public List<Change> back() {
     Step step = next;
@@ -84,7 +91,10 @@ public final class Rewind {
     return changes;
   }
 
-  /** A task, service or node as it was; null if it was not there. */
+  /**
+   * Returns a task, service, node or volume as it was at the current position in the history, or
+   * null if it did not exist or is not visible.
+   */
   public @Nullable StoreObject object(Id id) {
     return seen.rule().own(stored(id));
   }
@@ -94,7 +104,10 @@ public final class Rewind {
     return then == null ? present.object(id) : then.orElse(null);
   }
 
-  /** The state as it was, without secrets and configs. */
+  /**
+   * Returns the state at the current position in the history, labelled with the given revision. The
+   * result contains no secrets, configs, records or usage accounts.
+   */
   public View state(long revision) {
     return seen.alike(StoreTransaction.past(present.tables(), revision, past));
   }

@@ -17,12 +17,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scopes of one state, with an index of what they have. The default scope is not indexed, and
- * tasks are found through their services. Immutable.
+ * An immutable table of the scopes of one state, with an index of the objects in each scope. The
+ * default scope is not indexed, and tasks are found through their services.
  *
- * @param members name of a scope -> simple name of a type -> ids of such objects in that scope
- * @param publishers port number -> services of any scope that publish it or once did; published
- *     ports are the one name space that all scopes share
+ * @param members maps a scope name and the simple name of an object type to the ids of the scope's
+ *     objects of that type
+ * @param publishers maps a port number to the services of all scopes that publish the port in their
+ *     current or an earlier spec; published ports are the only namespace that all scopes share
  */
 record ScopeTable(
     PersistentMap<ScopeId, Scope> byId,
@@ -36,12 +37,14 @@ record ScopeTable(
           PersistentMap.empty(),
           PersistentMap.empty());
 
-  /** Whether everything belongs to the default scope. */
+  /**
+   * Returns whether there are no named scopes, so that every object belongs to the default scope.
+   */
   boolean isEmpty() {
     return byId.isEmpty() && members.isEmpty();
   }
 
-  /** The table after a change of any object. */
+  /** Returns the table that results from a change of an object of any kind. */
   ScopeTable after(Change change) {
     StoreObject object = change.latest();
     if (object instanceof Task) {
@@ -109,9 +112,11 @@ record ScopeTable(
   }
 
   /**
-   * The objects of a type in a named scope; all but tasks if the type is {@link StoreObject}.
+   * Returns the objects of the given type in a named scope. For the type {@link StoreObject},
+   * returns all objects except tasks.
    *
-   * @param find gives null for what an earlier state has no record of
+   * @param find looks up an object by id; it may return null for an object that a reconstructed
+   *     earlier state does not contain
    */
   <T> List<T> owned(String scope, Class<T> type, Function<Id, @Nullable StoreObject> find) {
     List<T> found = new ArrayList<>();

@@ -11,8 +11,8 @@ import io.swarm4j.model.Task;
 import java.time.Instant;
 
 /**
- * A transaction as one scope has it: what it creates belongs to the scope, and it reads and writes
- * nothing of another.
+ * A transaction that is confined to one scope. The objects that it creates belong to that scope,
+ * and it cannot read or write the objects of other scopes.
  */
 final class ScopedTransaction extends StateReader implements Transaction {
   private final StoreTransaction whole;
@@ -58,7 +58,7 @@ final class ScopedTransaction extends StateReader implements Transaction {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // withMeta returns the type that it is called on
+  @SuppressWarnings("unchecked") // withMeta returns the type of its receiver.
   public <T extends StoreObject> T put(T object) {
     requireWritable(object);
     StoreObject before = whole.object(object.id());

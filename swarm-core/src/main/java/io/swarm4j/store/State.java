@@ -32,88 +32,112 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked of the swarm's state: of a {@link View}, which never changes, or of a {@link
- * Transaction}, which sees its own writes.
+ * Read access to the swarm's state. It is implemented by {@link View}, an immutable snapshot, and
+ * by {@link Transaction}, which sees its own writes.
  *
- * <p>Lists are copies, in an order that follows from ids alone; callers may write to a transaction
- * while they go through one. Names are looked up without regard to case.
+ * <p>Returned lists are copies, in an order that depends only on the ids of the objects. Callers
+ * may therefore write to a transaction while they iterate over a list. Name lookups are
+ * case-insensitive.
  *
- * <p>A state has the objects of all scopes and resolves names in the default scope, unless {@link
- * #in} has confined it.
+ * <p>Unless it was confined with {@link #in}, a state contains the objects of all scopes (tenants)
+ * and resolves names in the default scope.
  */
 public interface State {
 
-  /** Number of the last change that this state has seen; rises by one with each committed entry. */
+  /**
+   * Returns the revision of this state. The revision increases by one with each committed
+   * transaction.
+   */
   long revision();
 
   /**
-   * This state as one scope sees it: lists, ids and names cover only the objects of that scope. A
-   * named scope sees no details of nodes, and cannot reach another scope through this method.
+   * Returns this state confined to one scope, so that lists and lookups cover only the objects of
+   * that scope. A named scope sees no details of nodes, and cannot use this method to reach another
+   * scope.
    *
-   * @param scope its name; empty for the default scope
+   * @param scope the name of the scope, or an empty string for the default scope
    */
   default State in(String scope) {
     return this;
   }
 
-  /** The scope in which names are resolved; empty for the default scope. */
+  /**
+   * Returns the name of the scope in which names are resolved, or an empty string for the default
+   * scope.
+   */
   default String confinedTo() {
     return Scope.DEFAULT;
   }
 
+  /** Returns the scope with the given id, or null if there is none. */
   default @Nullable Scope scope(ScopeId id) {
     return null;
   }
 
-  /** The scope of that name, also if it is being removed. */
+  /**
+   * Returns the scope with the given name, even if it is being removed, or null if there is none.
+   */
   default @Nullable Scope scopeNamed(String name) {
     return null;
   }
 
-  /** All named scopes, those that are being removed included. */
+  /** Returns all named scopes, including those that are being removed. */
   default List<Scope> scopes() {
     return List.of();
   }
 
-  /** The swarm's settings. */
+  /** Returns the cluster object, which holds the swarm's settings. */
   Cluster cluster();
 
+  /** Returns the task with the given id, or null if there is none. */
   @Nullable Task task(TaskId id);
 
+  /** Returns the service with the given id, or null if there is none. */
   @Nullable Service service(ServiceId id);
 
+  /** Returns the node with the given id, or null if there is none. */
   @Nullable Node node(NodeId id);
 
+  /** Returns the network with the given id, or null if there is none. */
   @Nullable Network network(NetworkId id);
 
+  /** Returns the secret with the given id, or null if there is none. */
   @Nullable Secret secret(SecretId id);
 
+  /** Returns the config with the given id, or null if there is none. */
   @Nullable Config config(ConfigId id);
 
+  /** Returns the volume with the given id, or null if there is none. */
   default @Nullable Volume volume(VolumeId id) {
     return null;
   }
 
+  /** Returns the record with the given id, or null if there is none. */
   default @Nullable StoredRecord record(RecordId id) {
     return null;
   }
 
-  /** The records of a kind in the scope in which names are resolved. */
+  /** Returns the records of the given kind in the scope that {@link #confinedTo} names. */
   default List<StoredRecord> records(String kind) {
     return List.of();
   }
 
-  /** How many records that scope has, without those of reserved kinds. */
+  /**
+   * Returns the number of records in the scope that {@link #confinedTo} names, excluding the kinds
+   * that the swarm reserves for itself.
+   */
   default int recordCount() {
     return 0;
   }
 
-  /** How many bytes their values have. */
+  /**
+   * Returns the total size in bytes of the values of the records that {@link #recordCount} counts.
+   */
   default long recordBytes() {
     return 0;
   }
 
-  /** Any object by its id. */
+  /** Returns the object of any kind that has the given id, or null if there is none. */
   default @Nullable StoreObject object(Id id) {
     if (id instanceof TaskId task) {
       return task(task);
@@ -139,32 +163,41 @@ public interface State {
     return cluster().id().equals(id) ? cluster() : null;
   }
 
-  /** The service of that name, not counting removed ones. */
+  /**
+   * Returns the service with the given name, or null if there is none. Removed services are not
+   * found.
+   */
   @Nullable Service serviceNamed(String name);
 
+  /** Returns the network with the given name, or null if there is none. */
   @Nullable Network networkNamed(String name);
 
-  /** The latest version of the secret of that name. */
+  /** Returns the latest version of the secret with the given name, or null if there is none. */
   @Nullable Secret secretNamed(String name);
 
-  /** The latest version of the config of that name. */
+  /** Returns the latest version of the config with the given name, or null if there is none. */
   @Nullable Config configNamed(String name);
 
-  /** All services, those that were removed and still have tasks included. */
+  /** Returns all services, including removed services that still have tasks. */
   List<Service> services();
 
+  /** Returns all nodes. */
   List<Node> nodes();
 
+  /** Returns all networks. */
   List<Network> networks();
 
+  /** Returns all secrets, with one element for each stored version. */
   List<Secret> secrets();
 
+  /** Returns all configs, with one element for each stored version. */
   List<Config> configs();
 
   /**
-   * Stored usage, which lags behind what {@code Swarm.usage} tells.
+   * Returns the stored resource usage account with the given id, or null if there is none. The
+   * stored totals lag behind those that {@code Swarm.usage} reports.
    *
-   * @deprecated only for other parts of this library
+   * @deprecated for internal use by this library only; use {@code Swarm.usage}
    */
   @Deprecated(since = "0.4.0")
   default @Nullable UsageAccount usageAccount(UsageAccountId id) {
@@ -172,48 +205,52 @@ public interface State {
   }
 
   /**
-   * All of {@link #usageAccount}.
+   * Returns all stored resource usage accounts.
    *
-   * @deprecated only for other parts of this library
+   * @deprecated for internal use by this library only; use {@code Swarm.usage}
    */
   @Deprecated(since = "0.4.0")
   default List<UsageAccount> usageAccounts() {
     return List.of();
   }
 
-  /** All volumes; empty below feature level 3. */
+  /** Returns all volumes. The list is empty if the swarm's feature level is below 3. */
   default List<Volume> volumes() {
     return List.of();
   }
 
   /**
-   * The volumes on which this slot of any service has a claim.
+   * Returns the volumes in which the given slot of any service keeps its data under the given
+   * source name.
    *
-   * @param source see {@link Volume.Claim#source}
+   * @param source the volume name that the slot's tasks request; see {@link Volume.Claim#source}
    */
   default List<Volume> volumesClaimed(String source, SlotKey slot) {
     return List.of();
   }
 
-  /** All tasks; costs time and memory in proportion to their number. */
+  /** Returns all tasks. This takes time and memory in proportion to the number of tasks. */
   List<Task> tasks();
 
-  /** How many tasks there are. */
+  /** Returns the number of tasks. */
   int taskCount();
 
-  /** All tasks of a service, ended ones included. */
+  /** Returns all tasks of a service, including terminated tasks. */
   List<Task> tasksOf(ServiceId service);
 
-  /** The tasks of one slot, in no particular order. */
+  /** Returns the tasks of one slot of a service, in no particular order. */
   List<Task> tasksIn(ServiceId service, SlotKey slot);
 
-  /** Slots of a service that have at least one task. */
+  /** Returns the slots of a service that have at least one task. */
   List<SlotKey> slotsOf(ServiceId service);
 
-  /** All tasks assigned to a node, ended ones included. */
+  /** Returns all tasks that are assigned to a node, including terminated tasks. */
   List<Task> tasksOn(NodeId node);
 
-  /** Versions of a service's spec that its tasks refer to, and that must therefore be kept. */
+  /**
+   * Returns the versions of a service's spec that its tasks refer to. These versions must be
+   * retained.
+   */
   default Set<Long> specVersionsInUse(ServiceId service) {
     Set<Long> versions = new TreeSet<>();
     tasksOf(service).forEach(task -> versions.add(task.specVersion()));
@@ -221,8 +258,8 @@ public interface State {
   }
 
   /**
-   * How long a task may take to end: as its own spec says or, where that is longer, the present
-   * spec of its service.
+   * Returns the stop grace period of a task, which is the longer of the periods in the task's own
+   * spec version and in the service's current spec.
    */
   default Duration stopGraceOf(Task task) {
     Duration own = specOf(task).task().container().effectiveStopGrace();
@@ -233,9 +270,10 @@ public interface State {
   }
 
   /**
-   * The spec that a task runs.
+   * Returns the version of the service spec that a task runs.
    *
-   * @throws IllegalStateException if it is not kept, which the store rules out
+   * @throws IllegalStateException if that version is not retained, which the store prevents for the
+   *     tasks of this state
    */
   default ServiceSpec specOf(Task task) {
     Service service = service(task.serviceId());
@@ -254,14 +292,18 @@ public interface State {
   }
 
   /**
-   * The task's name as users see it: {@code web.4}, or {@code web.<node id>} for a global service.
+   * Returns the task's display name, such as {@code web.4}, or {@code web.<node id>} for a global
+   * service.
    */
   default String nameOf(Task task) {
     Service service = service(task.serviceId());
     return (service == null ? task.serviceId().toString() : service.name()) + "." + task.slot();
   }
 
-  /** The name that tells a task from those of other scopes: {@code acme/web.4}. */
+  /**
+   * Returns the task's display name prefixed with its scope, such as {@code acme/web.4}. Tasks of
+   * the default scope have no prefix.
+   */
   default String qualifiedNameOf(Task task) {
     return task.scope().isEmpty() ? nameOf(task) : task.scope() + "/" + nameOf(task);
   }

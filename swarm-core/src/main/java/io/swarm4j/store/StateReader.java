@@ -30,16 +30,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The getters of views and transactions, and the one place that hides other scopes from them. */
+/**
+ * Implements the read methods of views and transactions. Every read passes through a {@link
+ * Confinement} here, so this is the single place that hides the objects of other scopes.
+ *
+ * <p>This class has no state of its own, and is as thread-safe as the subclass that supplies the
+ * tables.
+ */
 abstract class StateReader implements State {
   abstract Confinement rule();
 
   abstract ObjectTables objectTables();
 
-  /** The tasks of all scopes. */
+  /** Returns the unfiltered index of the tasks of all scopes. */
   abstract TaskIndex taskIndex();
 
-  /** Whether lists have to leave something out. */
+  /**
+   * Returns whether results must be filtered because this state contains objects that the scope may
+   * not see.
+   */
   final boolean hides() {
     return rule().isTenant() || (!rule().isNone() && !objectTables().scopes().isEmpty());
   }
@@ -48,8 +57,11 @@ abstract class StateReader implements State {
     return rule().own(objectTables().table(kind).get(id));
   }
 
-  /** The objects of a kind that are seen; for a named scope at a cost that follows its size. */
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // callers name the kind's type
+  /**
+   * Returns the visible objects of one kind. For a named scope, the cost is proportional to the
+   * size of the scope instead of the whole state.
+   */
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // T matches the kind.
   final <T extends StoreObject> List<T> list(StoredKind kind) {
     ObjectTables objects = objectTables();
     List<? extends StoreObject> seen =

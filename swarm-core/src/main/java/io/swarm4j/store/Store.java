@@ -18,11 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A manager's copy of the swarm's state, kept in step by a {@link Log}.
+ * A manager's replica of the swarm's state, which a {@link Log} keeps synchronized with the other
+ * managers.
  *
- * <p>{@link #view()} and {@link #feed()} may be used from any thread; all else belongs to the
- * manager's loop. The leader builds each transaction on the speculative result of the one before
- * and does not wait for commits; when leadership is lost, the uncommitted tail is dropped.
+ * <p>The store owns the latest committed {@link View}, the {@link ChangeFeed}, and the queue of
+ * proposals that are not yet committed. {@link #view()}, {@link #feed()}, {@link #counts()} and
+ * {@link #failure()} may be called on any thread. The remaining state is confined to the manager's
+ * loop.
+ *
+ * <p>The leader builds each transaction on the uncommitted result of the previous transaction, so
+ * it never waits for the disk or the network. In exchange, all uncommitted transactions are
+ * discarded when one proposal fails or leadership is lost.
  */
 @Internal
 public final class Store implements AutoCloseable {
@@ -38,15 +44,15 @@ public final class Store implements AutoCloseable {
   private final List<Consumer<Commit>> listeners = new ArrayList<>();
   private final List<Leadership> followers = new ArrayList<>();
 
-  /** Of what the log has told, that which the loop has not come to yet. */
+  /** The number of callbacks from the log that are queued on the loop and have not run yet. */
   private final AtomicInteger waiting = new AtomicInteger();
 
   private volatile View committed = View.EMPTY;
   private volatile @Nullable UnavailableException failure;
   private View head = View.EMPTY;
   private volatile StoreCounts counts = StoreCounts.NONE;
-  private long newestTerm; // of the log, as far as it was applied
-  private long ledTerm; // in which this manager leads or last led
+  private long newestTerm; // The newest term in the applied part of the log.
+  private long ledTerm; // The term in which this manager leads, or last led.
   private boolean leading;
 
   public Store(Loop loop, Log log) {
@@ -54,72 +60,96 @@ public final class Store implements AutoCloseable {
     this.log = log;
   }
 
-  /** Told when this manager begins and ceases to lead; called on the loop. */
+  /**
+   * Receives notifications when this manager gains or loses leadership. All methods are called on
+   * the manager's loop.
+   */
   public interface Leadership {
     void gained();
 
     void lost();
 
-    /** A leader has begun its term, this manager or another one. */
+    /** Called when a new leadership term begins, whichever manager is the leader. */
     default void termBegan() {}
   }
 
-  /** Registers for leadership; before {@link #open()}. */
+  /** Registers a listener for leadership changes. Must be called before {@link #open()}. */
   public void onLeadership(Leadership listener) {
     followers.add(listener);
   }
 
-  /** Registers for commits, in order, on the loop; before {@link #open()}. */
+  /**
+   * Registers a listener that receives each commit in order, on the manager's loop. Must be called
+   * before {@link #open()}.
+   */
   public void onCommit(Consumer<Commit> listener) {
     listeners.add(listener);
   }
 
-  /** Reads what the log holds and starts to follow it. */
+  /** Opens the log, loads its contents, and starts applying new entries. */
   public void open() {
     log.open(new LoopReplica());
   }
 
-  /** The newest committed state. Any thread. */
+  /** Returns the latest committed state. May be called on any thread. */
   public View view() {
     return committed;
   }
 
-  /** Why the log has stopped, and the state with it. Any thread. */
+  /**
+   * Returns the failure that has stopped the log, if any. After a failure, the state is no longer
+   * updated. May be called on any thread.
+   */
   public Optional<UnavailableException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** What has happened since the start. Any thread. */
+  /**
+   * Returns the commit and election counters since this manager started. May be called on any
+   * thread.
+   */
   public StoreCounts counts() {
     return counts;
   }
 
-  /** Committed changes, for watchers. Any thread. */
+  /** Returns the feed of committed changes. May be called on any thread. */
   public ChangeFeed feed() {
     return feed;
   }
 
-  /** Whether this manager leads. Loop only. */
+  /** Returns whether this manager is the leader. Must be called on the manager's loop. */
   public boolean isLeading() {
     return leading;
   }
 
-  /** The newest term that is known, the own one while this manager leads. Loop only. */
+  /**
+   * Returns the newest known leadership term, which is this manager's own term while it is the
+   * leader. Must be called on the manager's loop.
+   */
   public long term() {
     return newestTerm;
   }
 
-  /** How long ago a majority last confirmed that this manager leads: {@link Log#unconfirmedFor}. */
+  /**
+   * Returns the time since a majority last confirmed that this manager is the leader. See {@link
+   * Log#unconfirmedFor}.
+   */
   public Duration unconfirmedFor() {
     return log.unconfirmedFor();
   }
 
-  /** Proposals whose fate is not known yet. Loop only. */
+  /**
+   * Returns the number of proposals that have neither been committed nor failed. Must be called on
+   * the manager's loop.
+   */
   public int inFlight() {
     return inFlight.size();
   }
 
-  /** Starts a transaction on the newest state, committed or not. Loop only. */
+  /**
+   * Starts a transaction on the latest state, including changes that are proposed but not yet
+   * committed. Must be called on the manager's loop.
+   */
   public StoreTransaction begin() {
     return log instanceof ReplicatedLog
         ? StoreTransaction.bounded(head, loop.now(), log.fullEntrySize(head))
@@ -127,10 +157,10 @@ public final class Store implements AutoCloseable {
   }
 
   /**
-   * Proposes what {@code tx} changed. Loop only.
+   * Proposes the changes of {@code tx} to the log. Must be called on the manager's loop.
    *
-   * @return completes on the loop once it is committed; fails with {@link UnavailableException} if
-   *     leadership was lost
+   * @return a stage that completes on the loop when the changes are committed, or fails with {@link
+   *     UnavailableException} if this manager is not the leader or loses leadership
    */
   public CompletionStage<Void> commit(StoreTransaction tx) {
     if (!leading) {
@@ -263,7 +293,10 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /** Runs what a log tells, in the order in which it is told: at once, or after what waits. */
+  /**
+   * Runs a callback from the log on the loop, preserving the order of callbacks. The callback runs
+   * immediately if the caller is on the loop and no earlier callback is queued.
+   */
   private void inOrder(Runnable told) {
     if (loop.isCurrent() && waiting.get() == 0) {
       told.run();
@@ -294,7 +327,7 @@ public final class Store implements AutoCloseable {
   private record Pending(
       LogEntry entry, List<Change> changes, View result, CompletableFuture<@Nullable Void> done) {}
 
-  /** Brings the log's calls onto the loop, in order. */
+  /** Transfers the log's callbacks to the manager's loop, in order. */
   private final class LoopReplica implements Log.Replica {
 
     @Override

@@ -3,11 +3,11 @@ package io.swarm4j.store;
 import java.time.Duration;
 
 /**
- * What a manager has done since it was started.
+ * Counters of a manager's activity since it started.
  *
- * @param commits transactions that it has committed as the leader
- * @param commitTime how long they took together, from their begin until they were committed
- * @param elections how often it became the leader
+ * @param commits the number of transactions that the manager has committed as the leader
+ * @param commitTime the total time from the start of those transactions until their commit
+ * @param elections the number of times that the manager became the leader
  */
 public record StoreCounts(long commits, Duration commitTime, long elections) {
   static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0);

@@ -28,15 +28,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Edits on top of a view, with a journal of every single change; ends as a {@link LogEntry} and a
- * new view.
+ * The store's implementation of {@link Transaction}. It applies edits on top of an immutable {@link
+ * View}, and produces a {@link LogEntry} and a new view.
+ *
+ * <p>The transaction owns the edited tables and a journal of every individual write, which
+ * reconcilers and admission checks read. Savepoints allow one failed request to be rolled back
+ * without affecting the other requests in the same transaction. The tables share structure with the
+ * base view, so the cost depends mainly on the number of writes.
+ *
+ * <p>This class is not thread-safe. The store uses it on the manager's loop.
  */
 @Internal
 public final class StoreTransaction extends StateReader implements Transaction {
-  /** Bytes of secrets and configs, or of a bounded entry, from which a transaction is full. */
+  /**
+   * Size in bytes at which a transaction is full. It applies to the content of secrets, configs and
+   * records and, for a replicated log, to the encoded entry.
+   */
   private static final int FULL_PAYLOAD = 3 << 19; // 1.5 MiB
 
-  /** What a request may carry at most, so that its entry fits the log. */
+  /**
+   * Maximum bytes of secret, config and record content in one transaction, so that its entry fits
+   * in the log.
+   */
   private static final int MAX_PAYLOAD = 6 << 20;
 
   private final Tables base;
@@ -49,7 +62,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
   private final List<Authored> authors = new ArrayList<>(0);
   private int payloadBytes;
 
-  /** Whether its entry has to fit {@link EntrySize}; only then are its bytes counted. */
+  /**
+   * Whether the log entry must stay within the limit of {@link EntrySize}. The encoded size is only
+   * tracked if this is true.
+   */
   private boolean bounded;
 
   private long entryBytes;
@@ -60,16 +76,19 @@ public final class StoreTransaction extends StateReader implements Transaction {
   private boolean touchedAgain;
 
   /**
-   * Starts on top of {@code base}.
+   * Starts a transaction on top of {@code base}.
    *
-   * @param now time stamped on what is written
-   * @param fullSize number of changes from which {@link #isFull()} holds
+   * @param now the timestamp for the objects that are written
+   * @param fullSize the number of writes at which {@link #isFull()} returns true
    */
   public StoreTransaction(View base, Instant now, int fullSize) {
     this(base.tables(), base.revision() + 1, now, fullSize);
   }
 
-  /** The same for an entry of a replicated log. */
+  /**
+   * Starts a transaction for a replicated log. The transaction rejects writes that would exceed the
+   * limit of {@link EntrySize}.
+   */
   static StoreTransaction bounded(View base, Instant now, int fullSize) {
     StoreTransaction tx = new StoreTransaction(base, now, fullSize);
     tx.bounded = true;
@@ -86,7 +105,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
     this.objects = base.objects();
   }
 
-  /** The state that consists of the given objects as they stand. */
+  /** Builds a state from the given objects, without changing their metadata. */
   static View load(long revision, Iterable<StoreObject> objects) {
     StoreTransaction tx =
         new StoreTransaction(Tables.EMPTY, revision, Instant.EPOCH, Integer.MAX_VALUE);
@@ -112,13 +131,13 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return journal.size() >= fullSize || Math.max(payloadBytes, entryBytes) >= FULL_PAYLOAD;
   }
 
-  /** Every single change so far, in order; several of one object stand one by one. */
+  /** Returns every write so far, in order. Repeated writes to the same object appear separately. */
   public List<Change> journal() {
     return journal;
   }
 
   @Override
-  @SuppressWarnings("unchecked") // withMeta returns the type that it is called on
+  @SuppressWarnings("unchecked") // withMeta returns the type of its receiver.
   public <T extends StoreObject> T put(T given) {
     StoreObject before = object(given.id());
     T object = FeatureGate.admit(this, given, before);
@@ -141,7 +160,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return stored;
   }
 
-  /** An entry has each object once, however often it was written. */
+  /**
+   * Returns the number of bytes that a change adds to the log entry. The entry contains each object
+   * only once, so the size of an earlier write in this transaction is subtracted.
+   */
   private long growth(Change change) {
     StoreObject before = change.before();
     boolean counted = before != null && before.meta().version() == revision;
@@ -152,7 +174,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   private void requireRoom(int bytes) {
     if (bytes == 0) {
-      return; // as for nearly all that is written
+      return; // Most objects have no payload.
     }
     Check.of("request")
         .that(
@@ -164,7 +186,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
     payloadBytes += bytes;
   }
 
-  /** A new task belongs to the scope of its service, anything else to the one that it names. */
+  /**
+   * Returns the metadata for a new object. A task gets the scope of its service, and any other
+   * object keeps the scope that it specifies.
+   */
   private Meta created(StoreObject object) {
     String scope = object.scope();
     if (object instanceof Task task && !objects.scopes().isEmpty()) {
@@ -178,13 +203,14 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   private Meta updated(Meta before) {
-    if (before.version() == 0) { // the cluster, which has not been written yet
+    // This is the initial cluster object, which has never been written.
+    if (before.version() == 0) {
       return newMeta;
     }
     if (lastMeta == null
         || !lastMeta.createdAt().equals(before.createdAt())
         || !lastMeta.scope().equals(before.scope())) {
-      // shared by all that were created together
+      // Objects that were created together share one Meta instance.
       lastMeta = new Meta(revision, before.createdAt(), now, before.scope());
     }
     return lastMeta;
@@ -254,7 +280,9 @@ public final class StoreTransaction extends StateReader implements Transaction {
     note(before, null);
   }
 
-  /** Applies an entry that a leader made, as it stands. */
+  /**
+   * Applies a committed log entry without validating it or changing the metadata of its objects.
+   */
   void replay(LogEntry entry) {
     for (StoreObject object : entry.puts()) {
       StoreObject before = object(object.id());
@@ -268,7 +296,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   /**
-   * The journal reduced to one change per object, in the order in which objects were first touched.
+   * Returns the journal reduced to one change per object, in the order in which the objects were
+   * first written.
    */
   public List<Change> netChanges() {
     if (!touchedAgain) {
@@ -290,12 +319,15 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return changes;
   }
 
-  /** Notes that what another manager's request did is part of this. */
+  /**
+   * Records that this transaction contains the writes of the request with the given number, which
+   * another manager forwarded.
+   */
   public void carries(long request) {
     requests.add(request);
   }
 
-  /** The log entry that makes every replica do the same. */
+  /** Builds the log entry with which the other replicas apply this transaction. */
   LogEntry toEntry(long term, List<Change> net) {
     List<StoreObject> puts = new ArrayList<>(net.size());
     List<Id> deletes = new ArrayList<>();
@@ -310,7 +342,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
         term, revision, now, puts, deletes, List.copyOf(requests), List.copyOf(authors));
   }
 
-  /** Notes on whose behalf was written what has been written since a point in it. */
+  /** Attributes all writes since the given savepoint to the named user or client. */
   public void by(String actor, Savepoint since) {
     Set<Id> written = new LinkedHashSet<>();
     for (Change change : journal.subList(since.journalSize, journal.size())) {
@@ -321,17 +353,20 @@ public final class StoreTransaction extends StateReader implements Transaction {
     }
   }
 
-  /** Notes who had asked for what another manager's request did. */
+  /** Adds the author attributions that came with a request forwarded by another manager. */
   public void by(List<Authored> others) {
     authors.addAll(others);
   }
 
-  /** Who has asked for what is written. */
+  /** Returns the users and clients that requested this transaction's writes. */
   List<Authored> authors() {
     return List.copyOf(authors);
   }
 
-  /** The state that a committed transaction leads to, with the transaction in its history. */
+  /**
+   * Returns the state that results from committing this transaction, with the transaction appended
+   * to the change history.
+   */
   View result(List<Change> net, List<Authored> by) {
     Duration age = cluster().spec().historyAge();
     if (age.isZero()) {
@@ -345,12 +380,15 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return result(base.chronicle().and(revision, now, by, noted, age, size));
   }
 
-  @SuppressWarnings("ReferenceEquality") // a table that was not written is the same one
+  @SuppressWarnings("ReferenceEquality") // An unchanged table is the same instance.
   private boolean hasWrittenTasksOnly() {
     return objects == base.objects();
   }
 
-  /** An earlier state, made of a later one and the objects that differ. */
+  /**
+   * Reconstructs an earlier state from a later state and the earlier values of the objects that
+   * differ. An empty value means that the object did not exist.
+   */
   static View past(Tables later, long revision, Map<Id, Optional<StoreObject>> differing) {
     StoreTransaction tx =
         new StoreTransaction(later.withoutPayloads(), revision, Instant.EPOCH, Integer.MAX_VALUE);
@@ -360,7 +398,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return tx.result(Chronicle.EMPTY);
   }
 
-  /** The state that this transaction leads to; editing may continue afterwards. */
+  /** Returns a snapshot of the state with all writes so far. The transaction remains usable. */
   public View result() {
     return result(base.chronicle());
   }
@@ -371,7 +409,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
         new Tables(revision, objects, frozen.tasks(), frozen.slots(), frozen.onNode(), chronicle));
   }
 
-  /** A point to which {@link #rollback} returns. */
+  /** Returns a savepoint that can be passed to {@link #rollback}. */
   public Savepoint savepoint() {
     return new Savepoint(
         journal.isEmpty() ? new View(base) : result(),
@@ -381,7 +419,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
         authors.size());
   }
 
-  /** Undoes all that was written since {@code savepoint}. */
+  /** Undoes all writes since {@code savepoint}. */
   public void rollback(Savepoint savepoint) {
     Tables to = savepoint.state.tables();
     tasks = new TaskTable(to);
@@ -396,11 +434,11 @@ public final class StoreTransaction extends StateReader implements Transaction {
     payloadBytes = savepoint.payloadBytes;
   }
 
-  /** A point inside a transaction. */
+  /** A position within a transaction to which the transaction can be rolled back. */
   public record Savepoint(
       View state, int journalSize, int requestCount, int payloadBytes, int authorCount) {
 
-    /** A point before which no request was made. */
+    /** Creates a savepoint with no author attributions before it. */
     public Savepoint(View state, int journalSize, int requestCount, int payloadBytes) {
       this(state, journalSize, requestCount, payloadBytes, 0);
     }
@@ -438,12 +476,15 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return id instanceof ClusterId ? cluster() : super.object(id);
   }
 
-  /** The objects that name a record as their owner. */
+  /** Returns the ids of the objects that name the given record as their owner. */
   public List<Id> ownedBy(RecordId owner) {
     return objects.records().ownedBy(owner);
   }
 
-  /** The records that objects name as their owners; some may be gone. */
+  /**
+   * Returns the ids of all records that objects name as their owner. Some of these records may have
+   * been deleted.
+   */
   public Iterable<RecordId> owners() {
     return objects.records().owned().keys();
   }

@@ -6,12 +6,18 @@ import io.swarm4j.store.history.Chronicle;
 import java.time.Instant;
 import java.util.List;
 
-/** What a state remembers of how it came about; {@link Rewind} reads it. */
+/**
+ * Provides access to the change history that is attached to a state. {@link Rewind} uses the
+ * history to reconstruct earlier states.
+ */
 @Internal
 public final class StoredHistory {
   private StoredHistory() {}
 
-  /** The first revision to which one can go back from a state; its own if there is no history. */
+  /**
+   * Returns the earliest revision that can be reconstructed from the state's history, or the
+   * state's own revision if it has no history.
+   */
   public static long since(View present) {
     long since = present.tables().chronicle().since();
     if (present.rule().isTenant()) {
@@ -21,7 +27,10 @@ public final class StoredHistory {
     return Math.min(present.revision(), since);
   }
 
-  /** When that was; {@link Instant#MAX} if there is no history. */
+  /**
+   * Returns the time at which the state's history begins, or {@link Instant#MAX} if it has no
+   * history.
+   */
   public static Instant sinceTime(View present) {
     Instant since = present.tables().chronicle().sinceTime();
     if (!present.rule().isTenant()) {
@@ -32,22 +41,25 @@ public final class StoredHistory {
     return created.isAfter(since) ? created : since;
   }
 
-  /** About as many bytes as the history of a state takes up in a snapshot. */
+  /** Returns the approximate size in bytes of the state's history in a snapshot. */
   public static long bytes(View state) {
     return state.tables().chronicle().bytes();
   }
 
-  /** The history of a state for a snapshot, in parts; empty if there is none. */
+  /**
+   * Returns the state's history as encoded parts for a snapshot. The result is empty if the state
+   * has no history.
+   */
   public static Iterable<byte[]> parts(View state) {
     return state.tables().chronicle().parts();
   }
 
-  /** A state with the history that a snapshot holds. */
+  /** Returns a copy of the state with the history that is decoded from the parts of a snapshot. */
   public static View restored(View state, List<byte[]> parts) {
     return state.alike(new View(state.tables().with(Chronicle.of(parts))));
   }
 
-  /** The same state without history. */
+  /** Returns a copy of the state without its history. */
   public static View forgotten(View state) {
     return state.alike(new View(state.tables().with(Chronicle.EMPTY)));
   }

@@ -11,11 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All tables and indexes of one state, immutable and sharing structure with their neighbours.
+ * All tables and indexes of one state. They are immutable, and share structure with the tables of
+ * earlier and later revisions.
  *
- * @param slots service -> slot -> ids of its tasks
- * @param onNode node -> ids of the tasks assigned to it
- * @param chronicle what led to this state
+ * @param slots maps a service and a slot to the ids of the slot's tasks
+ * @param onNode maps a node to the ids of the tasks assigned to it
+ * @param chronicle the history of changes that led to this state
  */
 record Tables(
     long revision,
@@ -27,7 +28,7 @@ record Tables(
     implements TaskIndex {
   static final Tables EMPTY = withoutTasks(0, ObjectTables.EMPTY);
 
-  /** A state without tasks and history. */
+  /** Creates tables that have no tasks and no history. */
   static Tables withoutTasks(long revision, ObjectTables objects) {
     return new Tables(
         revision,
@@ -38,12 +39,12 @@ record Tables(
         Chronicle.EMPTY);
   }
 
-  /** The same with another history. */
+  /** Returns a copy with the given history. */
   Tables with(Chronicle newChronicle) {
     return new Tables(revision, objects, tasks, slots, onNode, newChronicle);
   }
 
-  /** The same without what secrets, configs and records hold. */
+  /** Returns a copy without the secrets, configs, records and usage accounts. */
   Tables withoutPayloads() {
     return new Tables(revision, objects.withoutPayloads(), tasks, slots, onNode, chronicle);
   }

@@ -8,7 +8,7 @@ import io.swarm4j.model.TaskId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks of all scopes, by id, service, slot and node. Lists are copies. */
+/** Looks up the tasks of all scopes by id, service, slot or node. The returned lists are copies. */
 interface TaskIndex {
   @Nullable Task get(TaskId id);
 

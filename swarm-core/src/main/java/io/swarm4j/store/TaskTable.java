@@ -12,10 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks and their indexes while they are being edited.
+ * The mutable task table and task indexes of a transaction.
  *
- * <p>Editors of inner maps stay open until the next freeze, so that thousands of tasks of one
- * service or node copy each path once.
+ * <p>The editors of the nested maps stay open until the next {@link #freeze}, so writing thousands
+ * of tasks of one service or node copies each trie path only once.
  */
 final class TaskTable implements TaskIndex {
   private final PersistentMap.Editor<TaskId, Task> tasks;
@@ -178,7 +178,10 @@ final class TaskTable implements TaskIndex {
     return editor;
   }
 
-  /** The three tables as they are now; editing may continue afterwards. */
+  /**
+   * Returns an immutable snapshot of the task table and its two indexes. Editing may continue
+   * afterwards.
+   */
   Frozen freeze() {
     openSlots.forEach(
         (service, editor) -> {
@@ -196,7 +199,9 @@ final class TaskTable implements TaskIndex {
             onNode.put(node, editor.freeze());
           }
         });
-    openSlots.clear(); // so that a savepoint costs no more than what was touched since the last
+    // Closing the editors limits the cost of the next savepoint to the services and nodes that are
+    // touched after this one.
+    openSlots.clear();
     openNodes.clear();
     lastService = null;
     lastSlots = null;

@@ -5,41 +5,52 @@ import io.swarm4j.model.StoreObject;
 import java.time.Instant;
 
 /**
- * Changes under construction, on top of the newest state; it sees its own writes.
+ * A set of uncommitted changes on top of the latest state. Reads see the transaction's own writes.
  *
- * <p>For use on the leader's loop only, and not beyond the call in which it was handed out.
+ * <p>A transaction may be used only on the leader's loop, and only during the call to which it was
+ * passed.
  */
 public interface Transaction extends State {
 
-  /** The same for writing: what is created belongs to the scope, and nothing else can change. */
+  /**
+   * Returns this transaction confined to one scope. New objects belong to that scope, and the
+   * objects of other scopes can be neither read nor changed.
+   *
+   * @param scope the name of the scope, or an empty string for the default scope
+   */
   @Override
   default Transaction in(String scope) {
     return this;
   }
 
-  /** The time that is stamped on all objects of this transaction. */
+  /** Returns the timestamp that is recorded on all objects written by this transaction. */
   Instant now();
 
   /**
-   * Creates or replaces an object; its {@code meta} is set by the store.
+   * Creates or replaces an object. The store sets the object's {@code meta}.
    *
-   * @return the object as stored
-   * @throws IllegalStateException if a task would go back in state or desired state, or a service
-   *     would lose a spec that a task runs, which no component may do
-   * @throws io.swarm4j.model.InvalidSpecException if the transaction would carry more bytes of
-   *     secrets and configs than an entry of the log holds
+   * @return the object as it was stored
+   * @throws IllegalStateException if a task's state or desired state would move backwards, or a
+   *     service would lose a spec version that a task still uses
+   * @throws io.swarm4j.model.InvalidSpecException if the transaction would become too large for one
+   *     log entry
+   * @throws io.swarm4j.model.ConflictException if the object needs a feature level that some nodes
+   *     do not support
    */
   <T extends StoreObject> T put(T object);
 
-  /** Deletes an object; does nothing if there is none. */
+  /** Deletes the object with the given id. Does nothing if the object does not exist. */
   void delete(Id id);
 
-  /** How many objects it changes so far. */
+  /**
+   * Returns the number of writes and deletions so far. An object that was written twice counts
+   * twice.
+   */
   int size();
 
   /**
-   * Whether it has reached the size of one log entry: what is left to do should wait for the next
-   * turn.
+   * Returns whether this transaction has reached the size of one log entry. Remaining work should
+   * then be deferred to the next transaction.
    */
   boolean isFull();
 }

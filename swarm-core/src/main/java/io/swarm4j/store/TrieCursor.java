@@ -3,9 +3,9 @@ package io.swarm4j.store;
 import java.util.NoSuchElementException;
 
 /**
- * A walk over the entries of a hash trie, in unsigned order of their mixed hashes.
+ * A cursor over the entries of a hash trie, in unsigned order of their mixed hashes.
  *
- * <p>It always stands before the next entry, which lies at {@code array[index]}.
+ * <p>The cursor always points to the next entry, which starts at {@code array[index]}.
  */
 final class TrieCursor {
   private static final TrieNode[] NO_NODES = new TrieNode[0];
@@ -42,7 +42,7 @@ final class TrieCursor {
     return array[index];
   }
 
-  /** The last element of the entry: a map's value, a set's key. */
+  /** Returns the value of the current entry in a map, or its key in a set. */
   Object value() {
     return array[index + width - 1];
   }
@@ -54,7 +54,10 @@ final class TrieCursor {
     }
   }
 
-  /** Fails the way an {@code Iterator} has to, at the end. */
+  /**
+   * Throws {@link NoSuchElementException} if there are no more entries, as {@code Iterator.next}
+   * requires.
+   */
   void requireNext() {
     if (!hasNext()) {
       throw new NoSuchElementException();
@@ -67,7 +70,7 @@ final class TrieCursor {
     slotsLeft[depth] = node.dataMap | node.childMap;
   }
 
-  /** Moves to the first entry of the next occupied slot, or to the end. */
+  /** Moves to the first entry of the next occupied slot, or to the end of the trie. */
   private void settle() {
     while (depth >= 0) {
       long slots = slotsLeft[depth];

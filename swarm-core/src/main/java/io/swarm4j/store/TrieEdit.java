@@ -4,11 +4,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writing side of the hash trie: a root on its way from one version to the next.
+ * Implements insertion and removal for the hash trie, and holds the root and size of the trie being
+ * edited. {@link HashTrie} describes the shape that these operations preserve.
  *
- * <p>With an owner token, nodes that this edit has made carry the token and are changed in place;
- * all others are copied before the first change. Without one, every change copies its path. See
- * {@link HashTrie} for the shape that is kept.
+ * <p>While the edit has an owner token, the nodes that it creates carry the token and are modified
+ * in place. All other nodes are copied before their first modification. Without a token, every
+ * change copies its whole path, which is slower for bulk changes but leaves every version
+ * immutable.
+ *
+ * <p>This class is not thread-safe.
  */
 final class TrieEdit {
   private final int width;
@@ -31,14 +35,14 @@ final class TrieEdit {
     return size;
   }
 
-  /** Lets following changes happen in place, in nodes made from now on. */
+  /** Acquires an owner token, so that nodes created from now on can be modified in place. */
   void own() {
     if (owner == null) {
       owner = new Object();
     }
   }
 
-  /** Ends the ownership of all nodes made so far: they will never change again. */
+  /** Releases the owner token, which makes all nodes created so far immutable. */
   void disown() {
     owner = null;
   }
@@ -48,7 +52,10 @@ final class TrieEdit {
     size = newSize;
   }
 
-  /** Puts an entry; for a set the value is the key. Returns the value replaced, null if none. */
+  /**
+   * Adds or replaces an entry, and returns the previous value, or null if there was none. For a
+   * set, pass the key as the value.
+   */
   @Nullable Object put(Object key, Object value) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(value, "value");
@@ -57,7 +64,7 @@ final class TrieEdit {
     return takeReplaced();
   }
 
-  /** Removes an entry; returns its value (for a set, its key), null if there was none. */
+  /** Removes an entry and returns its value (for a set, its key), or null if the key was absent. */
   @Nullable Object remove(Object key) {
     Objects.requireNonNull(key, "key");
     replaced = null;
@@ -102,7 +109,7 @@ final class TrieEdit {
     return i;
   }
 
-  /** Makes the subtree for the entries in a range of an array that is sorted by hash. */
+  /** Builds a subtree from a range of an array of entries that is sorted by hash. */
   private Object split(Object[] sorted, int from, int to, int depth) {
     if (to - from <= HashTrie.BUCKET_LIMIT * width || depth >= HashTrie.HASH_BITS) {
       Object[] bucket = new Object[to - from];
@@ -160,7 +167,7 @@ final class TrieEdit {
     return withDataMovedToBucket(node, bit, hash, key, value);
   }
 
-  /** Turns the lone entry of a slot into a bucket of two. */
+  /** Replaces the single entry of a slot with a bucket that holds that entry and the new entry. */
   private TrieNode withDataMovedToBucket(
       TrieNode node, long bit, int hash, Object key, Object value) {
     int i = node.dataIndex(bit, width);
@@ -224,7 +231,7 @@ final class TrieEdit {
             : withElement(node, i, bucket));
   }
 
-  /** Puts the last entry of a bucket back into the node itself. */
+  /** Replaces a bucket that has only one entry left by storing that entry directly in the node. */
   private TrieNode withBucketMovedToData(TrieNode node, long bit, Object[] lone) {
     int i = node.dataIndex(bit, width);
     int childAt = node.childIndex(bit, width);
@@ -238,7 +245,10 @@ final class TrieEdit {
     return with(node, node.dataMap | bit, node.childMap & ~bit, content);
   }
 
-  /** The node itself, or, where it holds few enough entries by now, a bucket in its place. */
+  /**
+   * Returns a bucket with the node's entries if they fit in one bucket, or otherwise the node
+   * itself.
+   */
   private Object collapsed(TrieNode node) {
     int dataEnd = width * Long.bitCount(node.dataMap);
     int length = dataEnd;

@@ -3,19 +3,23 @@ package io.swarm4j.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inner node of a {@link HashTrie}: two bitmaps over 64 slots and one array that holds just the
- * occupied ones.
+ * An inner node of a {@link HashTrie}. It has two bitmaps over 64 slots, and an array that stores
+ * only the occupied slots.
  *
  * <p>{@code content} starts with the entries that are alone in their slot ({@code dataMap}),
- * followed by the children of the crowded slots ({@code childMap}), both in slot order. The fields
- * change only while the node belongs to a {@link TrieEdit}, that is, before any reader sees it.
+ * followed by the subtrees of the slots with several entries ({@code childMap}). Both parts are in
+ * slot order. The fields change only while a {@link TrieEdit} owns the node, which is before any
+ * reader can see it.
  */
 final class TrieNode {
   long dataMap;
   long childMap;
   Object[] content;
 
-  /** The edit that may change this node in place; compared by identity only. */
+  /**
+   * The token of the {@link TrieEdit} that may modify this node in place. Tokens are compared by
+   * identity.
+   */
   final @Nullable Object owner;
 
   TrieNode(long dataMap, long childMap, Object[] content, @Nullable Object owner) {

@@ -16,21 +16,21 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds secrets and configs by {@code id}, {@code name} (the latest version) or {@code
- * name@version}.
+ * Resolves references to secrets and configs. A reference is an {@code id}, a {@code name} (which
+ * means the latest version), or {@code name@version}.
  */
 @Internal
 public final class VersionedNames {
   private VersionedNames() {}
 
-  /** The secret or config that a reference means, null if there is none. */
+  /** Returns the secret or config that a reference resolves to, or null if there is none. */
   public static @Nullable VersionedPayload payload(State state, PayloadReference reference) {
     return reference.isSecret()
         ? secret(state, reference.target())
         : config(state, reference.target());
   }
 
-  /** The secret that a reference means, null if there is none. */
+  /** Returns the secret that a reference resolves to, or null if there is none. */
   public static @Nullable Secret secret(State state, String reference) {
     return find(
         reference,
@@ -41,7 +41,7 @@ public final class VersionedNames {
         Secret::version);
   }
 
-  /** The config that a reference means, null if there is none. */
+  /** Returns the config that a reference resolves to, or null if there is none. */
   public static @Nullable Config config(State state, String reference) {
     return find(
         reference,

@@ -6,12 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state at one revision; never changes, costs nothing to take or to keep, and may be read by
- * any thread.
+ * An immutable snapshot of the swarm's state at one revision. {@code Swarm.view()} returns the
+ * latest snapshot.
+ *
+ * <pre>{@code
+ * View view = swarm.view();
+ * for (Service service : view.services()) {
+ *   System.out.println(service.name() + ": " + view.tasksOf(service.id()).size() + " tasks");
+ * }
+ * }</pre>
+ *
+ * <p>Views share structure with each other, so taking a view copies nothing. Any thread may read a
+ * view without locking. A view does not reflect later changes, so take a new view to see them.
  */
 public final class View extends StateReader implements State {
 
-  /** Before anything was stored. */
+  /** The empty state at revision 0, before anything has been stored. */
   public static final View EMPTY = new View(Tables.EMPTY);
 
   private static final List<StoredKind> SERVICES_AND_NETWORKS =
@@ -71,7 +81,7 @@ public final class View extends StateReader implements State {
     return !tables.objects().scopes().isEmpty();
   }
 
-  /** Another state, confined as this one is. */
+  /** Returns {@code other} confined to the same scope as this view. */
   View alike(View other) {
     return rule.isNone() ? other : other.under(rule);
   }
@@ -81,23 +91,26 @@ public final class View extends StateReader implements State {
   }
 
   /**
-   * The state that consists of the given objects, for reading snapshots.
+   * Builds a view from the given objects. This is used to load snapshots.
    *
-   * @param revision the revision that it had
-   * @param objects all objects, the cluster among them, as stored
+   * @param revision the revision of the state
+   * @param objects all objects in their stored form, including the cluster object
    */
   public static View of(long revision, Iterable<StoreObject> objects) {
     return StoreTransaction.load(revision, objects);
   }
 
-  /** The state that a committed entry leads to from here. */
+  /** Returns the state that results from applying a committed log entry to this view. */
   public View after(LogEntry entry) {
     StoreTransaction tx = new StoreTransaction(this, entry.at(), Integer.MAX_VALUE);
     tx.replay(entry);
     return alike(tx.result(tx.netChanges(), entry.authors()));
   }
 
-  /** All objects of this state, for writing snapshots; those that others refer to come first. */
+  /**
+   * Returns all objects of this state, for writing snapshots. Objects that other objects refer to
+   * come first.
+   */
   public Iterable<StoreObject> objects() {
     List<StoreObject> all = new ArrayList<>(taskCount() + 64);
     for (StoredKind kind : StoredKind.values()) {
@@ -116,8 +129,9 @@ public final class View extends StateReader implements State {
   }
 
   /**
-   * Whether both show the same scopes, and neither a service nor a network was written between this
-   * view and {@code other}; takes constant time. What is derived from them alone then still holds.
+   * Returns whether both views are confined to the same scope, and no service or network was
+   * written between them. If so, data that was derived only from services and networks is still
+   * valid. Takes constant time.
    */
   public boolean sharesServicesAndNetworksWith(View other) {
     return rule.hidesAs(other.rule)
@@ -125,16 +139,18 @@ public final class View extends StateReader implements State {
   }
 
   /**
-   * Whether both show the same scopes, and no network, secret or config was written between this
-   * view and {@code other}; takes constant time. What a spec names then still has the same id.
+   * Returns whether both views are confined to the same scope, and no network, secret or config was
+   * written between them. If so, the references in a service spec resolve to the same ids in both
+   * views. Takes constant time.
    */
   public boolean sharesReferencesWith(View other) {
     return rule.hidesAs(other.rule) && tables.objects().shares(REFERENCES, other.tables.objects());
   }
 
   /**
-   * A view that {@link #sharesReferencesWith} tells from others as it does this one, and that holds
-   * on to nothing else; to be kept instead of it.
+   * Returns a reduced view that can replace this view in calls of {@link #sharesReferencesWith}. It
+   * retains only the scopes, networks, secrets and configs, so a cache can keep it without keeping
+   * the whole state in memory.
    */
   public View referencesOnly() {
     return alike(new View(Tables.withoutTasks(revision(), tables.objects().only(REFERENCES))));

@@ -11,9 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The volumes of one state, with an index of their claims. Immutable.
+ * An immutable table of the volumes of one state, with an index of the slots that claim them.
  *
- * @param byClaim scope, source and slot -> ids of the volumes with such a claim, in ascending order
+ * @param byClaim maps a scope, source name and slot to the ids of the volumes that have such a
+ *     claim, in ascending order
  */
 record VolumeTable(
     PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List<VolumeId>> byClaim) {

@@ -23,30 +23,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the codec of a type, and those of all types that it is made of, by reflection.
+ * Uses reflection to create the codec for a type and for all types that it contains.
  *
- * <p>Codecs of recursive types refer to each other, so that they are usable only after the
- * outermost call has returned. For use by one thread.
+ * <p>The codecs of recursive types refer to each other, so they are usable only after the outermost
+ * call has returned. This class is not thread-safe.
  */
 final class CodecFactory {
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
   private final Map<Type, ValueCodec> codecs;
 
-  /** A factory that makes use of complete codecs; the map itself is left as it is. */
+  /** Creates a factory that reuses the given fully initialized codecs. The map is not modified. */
   CodecFactory(Map<Type, ValueCodec> complete) {
     codecs = new HashMap<>(complete);
   }
 
-  /** The codecs it was given and those that it has made, by type. */
+  /** Returns the codecs that this factory was given and those that it has created, by type. */
   Map<Type, ValueCodec> codecs() {
     return codecs;
   }
 
   /**
-   * The codec of a type.
+   * Returns the codec for a type, creating it if necessary.
    *
-   * @param user what has asked for it, for the error message
+   * @param user describes where the type is used, for error messages
    */
   ValueCodec codec(Type type, String user) {
     ValueCodec known = codecs.get(type);

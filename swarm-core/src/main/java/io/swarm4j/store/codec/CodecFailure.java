@@ -2,7 +2,10 @@ package io.swarm4j.store.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** What went wrong, on its way up through the components that contain the place. */
+/**
+ * An encoding or decoding error. It collects the path to the failing value as it propagates up
+ * through the enclosing record components.
+ */
 class CodecFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -16,13 +19,16 @@ class CodecFailure extends RuntimeException {
     super(message, cause, false, false);
   }
 
-  /** Adds the component around the place to the path. */
+  /** Prepends the name of an enclosing component to the path, and returns this exception. */
   final CodecFailure within(String component) {
     path = path.isEmpty() ? component : component + "." + path;
     return this;
   }
 
-  /** The place below the given type, such as {@code Service.spec.name}. */
+  /**
+   * Returns the path to the failing value, starting at the given type, such as {@code
+   * Service.spec.name}.
+   */
   final String place(Class<?> type) {
     return path.isEmpty() ? type.getSimpleName() : type.getSimpleName() + "." + path;
   }

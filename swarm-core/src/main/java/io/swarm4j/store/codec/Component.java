@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One component of a record: takes it out of the record and writes it, or reads it.
+ * Encodes and decodes one component of a record.
  *
- * <p>A component with the value that a missing one would get is left out. Each primitive type has
- * its own class so that writing does not box.
+ * <p>A component that has its default value (zero, false, null or an empty collection) is omitted.
+ * Each primitive type has its own subclass, so that encoding does not box values.
  */
 abstract class Component {
   final String name;
@@ -28,31 +28,43 @@ abstract class Component {
     return new LazyHandle(() -> accessor.get().asType(MethodType.methodType(type, Object.class)));
   }
 
-  /** Writes the component of a record; returns false, having written nothing, if it is left out. */
+  /**
+   * Writes this component of the record {@code owner}. Returns false if the component has its
+   * default value and is omitted.
+   */
   abstract boolean write(EncodeBuffer out, Object owner) throws Throwable;
 
-  /** Reads a component that was not left out. */
+  /** Reads a component that is present in the input. */
   abstract @Nullable Object read(Input in);
 
-  /** The value of a component that was left out, or that the writer did not know. */
+  /**
+   * Returns the default value, which is used if the writer omitted the component or did not have
+   * it.
+   */
   abstract @Nullable Object absent();
 
-  /** The component of a record. */
+  /** Returns the value of this component in the record {@code owner}, boxed if necessary. */
   final @Nullable Object of(Object owner) throws Throwable {
     return (Object) boxing.get().invokeExact(owner);
   }
 
-  /** Whether a value is written at all. */
+  /** Returns whether the given value would be encoded, as opposed to omitted as the default. */
   boolean isWritten(@Nullable Object value) {
     return !Objects.equals(value, absent());
   }
 
-  /** See {@link ValueCodec#atLevel}. */
+  /**
+   * Converts the component's value to a form that the given feature level supports. See {@link
+   * ValueCodec#atLevel}.
+   */
   @Nullable Object atLevel(@Nullable Object value, @Nullable Object known, int level) {
     return value;
   }
 
-  /** See {@link ValueCodec#hasNewer}. */
+  /**
+   * Returns whether the component's type contains anything that a later feature level introduced.
+   * See {@link ValueCodec#hasNewer}.
+   */
   boolean hasNewer(Set<ValueCodec> seen) {
     return false;
   }
@@ -136,7 +148,7 @@ abstract class Component {
     @Override
     boolean write(EncodeBuffer out, Object owner) throws Throwable {
       double value = (double) accessor.get().invokeExact(owner);
-      boolean present = Double.doubleToRawLongBits(value) != 0; // -0.0 is not left out
+      boolean present = Double.doubleToRawLongBits(value) != 0; // Comparing bits preserves -0.0.
       if (present) {
         out.writeDouble(value);
       }

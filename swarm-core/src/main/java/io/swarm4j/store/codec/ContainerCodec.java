@@ -3,10 +3,11 @@ package io.swarm4j.store.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, sets and maps: the number of elements plus one, then the elements.
+ * The base class of the codecs for lists, sets and maps. The encoding is the number of elements
+ * plus one, followed by the elements.
  *
- * <p>As a component, the empty container is left out, for it is the most frequent one; the number
- * zero stands for null.
+ * <p>A record component that is an empty collection is omitted, because that is the most common
+ * value. A count of zero encodes null.
  */
 abstract class ContainerCodec extends ValueCodec {
 

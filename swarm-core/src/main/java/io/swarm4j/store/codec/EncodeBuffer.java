@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A growing array of bytes that {@link RecordCodec} writes into; it can be reset and used again.
+ * A growable, reusable byte buffer into which {@link RecordCodec} writes.
  *
- * <p>Not safe for use by several threads at once.
+ * <p>This class is not thread-safe.
  */
 public final class EncodeBuffer {
   private static final int FIRST_CAPACITY = 256;
@@ -21,27 +21,30 @@ public final class EncodeBuffer {
     this(FIRST_CAPACITY);
   }
 
-  /** One that need not grow for so many bytes. */
+  /** Creates a buffer with the given initial capacity in bytes. */
   public EncodeBuffer(int capacity) {
     bytes = new byte[capacity];
   }
 
-  /** Number of bytes written since the last reset. */
+  /** Returns the number of bytes written since the last reset. */
   public int size() {
     return size;
   }
 
-  /** Forgets what was written; keeps the memory. */
+  /** Discards the contents but keeps the allocated memory. */
   public void reset() {
     size = 0;
   }
 
-  /** A copy of what was written. */
+  /** Returns a copy of the contents. */
   public byte[] toByteArray() {
     return Arrays.copyOf(bytes, size);
   }
 
-  /** What was written, without copying it: valid until the buffer is written to or reset. */
+  /**
+   * Returns the contents without copying them. The result is valid until this buffer is written to
+   * or reset.
+   */
   public ByteBuffer asByteBuffer() {
     return ByteBuffer.wrap(bytes, 0, size).slice();
   }
@@ -50,7 +53,7 @@ public final class EncodeBuffer {
     size = newSize;
   }
 
-  /** Takes back what a failed attempt has written, and leaves all parts that it had begun. */
+  /** Discards the output of a failed encoding attempt and resets the nesting depth. */
   void rollBack(int newSize) {
     size = newSize;
     depth = 0;
@@ -75,7 +78,10 @@ public final class EncodeBuffer {
     }
   }
 
-  /** Seven bits a byte, lowest first; a ninth byte holds all of the last eight bits. */
+  /**
+   * Writes a variable-length integer with seven bits per byte, least significant bits first. A
+   * ninth byte, if needed, holds the remaining eight bits.
+   */
   void writeVarint(long value) {
     ensure(MAX_VARINT);
     long rest = value;
@@ -86,7 +92,10 @@ public final class EncodeBuffer {
     bytes[size++] = (byte) rest;
   }
 
-  /** A varint in which small negative numbers are short as well. */
+  /**
+   * Writes a zigzag-encoded variable-length integer, which is also short for small negative
+   * numbers.
+   */
   void writeZigzag(long value) {
     writeVarint((value << 1) ^ (value >> 63));
   }
@@ -103,7 +112,7 @@ public final class EncodeBuffer {
     size += value.length;
   }
 
-  /** Leaves room for bytes that are not known yet; returns where. */
+  /** Reserves {@code count} zero bytes to be filled in later, and returns their offset. */
   int reserve(int count) {
     ensure(count);
     Arrays.fill(bytes, size, size + count, (byte) 0);
@@ -115,7 +124,7 @@ public final class EncodeBuffer {
     bytes[at] = (byte) value;
   }
 
-  /** Begins a part that its length precedes; returns what {@link #endPart} wants to know. */
+  /** Starts a length-prefixed section, and returns the offset to pass to {@link #endPart}. */
   int beginPart() {
     if (++depth > Input.MAX_DEPTH) {
       throw Input.tooDeep();

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Enum constants, by the tags of their names. */
+/** Encodes an enum constant as the two-byte {@linkplain Tags tag} of its name. */
 final class EnumCodec extends ValueCodec {
   private final Class<?> type;
   private final int[] tags;

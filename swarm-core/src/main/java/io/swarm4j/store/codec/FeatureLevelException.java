@@ -2,7 +2,9 @@ package io.swarm4j.store.codec;
 
 import io.swarm4j.model.ConflictException;
 
-/** A value has a part that nodes of the swarm's feature level do not understand. */
+/**
+ * Thrown when a value contains something that the swarm's current feature level does not support.
+ */
 public final class FeatureLevelException extends ConflictException {
   private static final long serialVersionUID = 1L;
 
@@ -13,7 +15,7 @@ public final class FeatureLevelException extends ConflictException {
     this.needed = needed;
   }
 
-  /** The lowest level that has the part. */
+  /** Returns the lowest feature level that supports the rejected part of the value. */
   public int needed() {
     return needed;
   }

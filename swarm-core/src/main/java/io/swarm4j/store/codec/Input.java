@@ -3,9 +3,15 @@ package io.swarm4j.store.codec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads what {@link EncodeBuffer} has written, and trusts none of it. */
+/**
+ * Reads the data that {@link EncodeBuffer} writes. The input is untrusted, so all lengths and
+ * ranges are checked.
+ */
 final class Input {
-  /** Deepest nesting of records; keeps damaged or hostile data from overflowing the stack. */
+  /**
+   * Maximum nesting depth of records. The limit prevents damaged or malicious data from overflowing
+   * the stack.
+   */
   static final int MAX_DEPTH = 100;
 
   private final byte[] bytes;
@@ -76,12 +82,15 @@ final class Input {
     return (int) value;
   }
 
-  /** A number of bytes, or of elements of at least one byte each, that are still to come. */
+  /**
+   * Reads a byte count or element count, and checks that at least that many bytes remain. Every
+   * element takes at least one byte.
+   */
   int readLength() {
     return checkedLength(readVarint());
   }
 
-  /** A length as above, or -1 where there is null instead. */
+  /** Reads a count that was written as the count plus one. Returns -1 for the encoding of null. */
   int readLengthOrNull() {
     long value = readVarint();
     return value == 0 ? -1 : checkedLength(value - 1);
@@ -113,7 +122,9 @@ final class Input {
     return copy;
   }
 
-  /** Enters a part that its length precedes; returns the limit to be restored at its end. */
+  /**
+   * Enters a length-prefixed section, and returns the previous limit to pass to {@link #endPart}.
+   */
   int beginPart() {
     if (++depth > MAX_DEPTH) {
       throw tooDeep();
@@ -128,7 +139,7 @@ final class Input {
     return new CodecFailure("records are nested deeper than " + MAX_DEPTH);
   }
 
-  /** Leaves a part, skipping what is left of it. */
+  /** Leaves a length-prefixed section, skipping its unread bytes. */
   void endPart(int outer) {
     at = limit;
     limit = outer;

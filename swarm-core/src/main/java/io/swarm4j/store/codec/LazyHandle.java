@@ -5,12 +5,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method handle that is made for its first call: most programs write and read few of the types
- * that can be stored, and a handle takes long to make.
+ * A method handle that is created on first use. Creating a handle is slow, and most programs encode
+ * only a few of the types that can be stored.
  */
 final class LazyHandle {
   private final Supplier<MethodHandle> maker;
-  private @Nullable MethodHandle made; // threads may each make one; they do the same
+  // The race is benign, because concurrent threads create equivalent handles.
+  private @Nullable MethodHandle made;
 
   LazyHandle(Supplier<MethodHandle> maker) {
     this.maker = maker;

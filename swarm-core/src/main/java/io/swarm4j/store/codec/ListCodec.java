@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lists; what is read is unmodifiable. */
+/** Encodes lists. Decoded lists are unmodifiable. */
 final class ListCodec extends ContainerCodec {
   private final ValueCodec element;
 

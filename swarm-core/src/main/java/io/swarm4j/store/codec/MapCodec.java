@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps, keys and values in turn, in their iteration order; what is read keeps that order and is
- * unmodifiable.
+ * Encodes a map as alternating keys and values, in iteration order. Decoded maps keep that order
+ * and are unmodifiable.
  */
 final class MapCodec extends ContainerCodec {
   private final ValueCodec keys;

@@ -5,29 +5,36 @@ import java.lang.reflect.AnnotatedElement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when something is part of what is stored and sent, and what stands in its place before.
+ * The values of a {@link SinceLevel} annotation, which says at which feature level a stored element
+ * was introduced, and what replaces it at lower levels.
  *
- * @param level the first feature level that has it
- * @param instead as {@link SinceLevel#instead}
+ * @param level the first feature level that supports the element
+ * @param instead the replacement at lower levels; see {@link SinceLevel#instead}
  */
 record Newer(int level, String instead) {
 
-  /** What an element is marked as; null if readers of every level know it. */
+  /**
+   * Returns the values of the element's {@link SinceLevel} annotation, or null if the element has
+   * none and all levels support it.
+   */
   static @Nullable Newer of(AnnotatedElement element) {
     SinceLevel mark = element.getAnnotation(SinceLevel.class);
     return mark == null ? null : new Newer(mark.value(), mark.instead());
   }
 
-  /** Readers of a lower level do not know it, and there is no older form. */
+  /**
+   * Thrown when a value needs a higher feature level and has no replacement at the requested level.
+   */
   static final class Failure extends CodecFailure {
     private static final long serialVersionUID = 1L;
 
     final int level;
 
     /**
-     * Names it.
+     * Creates a failure for the element that needs a higher feature level.
      *
-     * @param what follows the place; empty if that says it all
+     * @param what text that follows the component path in the error message, or an empty string if
+     *     the path is enough
      */
     Failure(String what, Newer newer) {
       super(what);

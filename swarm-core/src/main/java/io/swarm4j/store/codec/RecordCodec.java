@@ -14,33 +14,36 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns immutable model objects into few bytes, and back.
+ * Encodes immutable model objects in a compact binary format, and decodes them.
  *
- * <p>It knows records, enums, sealed interfaces of those, {@code String}, {@code boolean}, {@code
- * int}, {@code long}, {@code double} and their boxes, {@code byte[]}, {@code Instant}, {@code
- * Duration}, and {@code List}, {@code Set} and {@code Map} of those; components may be null,
- * elements may not. What is read is made by the canonical constructors, so that their checks run,
- * and its collections are unmodifiable and keep their order.
+ * <p>The supported types are records, enums, sealed interfaces of those, {@code String}, {@code
+ * boolean}, {@code int}, {@code long}, {@code double} and their wrapper types, {@code byte[]},
+ * {@code Instant}, {@code Duration}, and {@code List}, {@code Set} and {@code Map} of supported
+ * types. Record components may be null, but collection elements may not. Records are decoded
+ * through their canonical constructors, so their validation runs. Decoded collections are
+ * unmodifiable and keep their order.
  *
- * <p>A type may change in ways that keep old bytes readable, and new ones by old code:
+ * <p>The format contains no component names, which keeps it small but restricts how a type may
+ * evolve:
  *
  * <ul>
- *   <li>components of a record are only ever appended, never reordered, removed or given another
- *       type. A reader skips those that it does not know; for those that the writer did not know,
- *       the constructor gets null, 0, false, or an empty collection. Names do not matter;
- *   <li>constants of an enum and permitted types of a sealed interface are known by their simple
- *       names: they may be added, reordered and moved, not renamed. Old code refuses new ones.
+ *   <li>Record components may be renamed or appended, but never reordered, removed or given another
+ *       type. A reader skips unknown components. For components that the writer did not have, the
+ *       constructor receives null, 0, false, or an empty collection.
+ *   <li>Enum constants and the permitted types of a sealed interface are identified by their simple
+ *       names. They may be added, reordered and moved, but not renamed. Old code rejects new
+ *       constants and types.
  * </ul>
  *
- * <p>Instances are safe for use by any number of threads. The first use of a type is slow; make one
- * codec and keep it.
+ * <p>This class is thread-safe. It caches a codec for each type, and the first use of a type is
+ * slow, so create one instance and reuse it.
  */
 public final class RecordCodec {
   private final Map<Type, ValueCodec> codecs = new ConcurrentHashMap<>(ScalarCodec.all());
 
   private RecordCodec() {}
 
-  /** A codec that has not seen any type yet. */
+  /** Creates a codec with an empty type cache. */
   public static RecordCodec create() {
     return new RecordCodec();
   }
@@ -48,9 +51,10 @@ public final class RecordCodec {
   /**
    * Encodes a value.
    *
-   * @param type how the value will be asked for; with a sealed interface, its subtype is written
-   * @throws SwarmException if the type has a part that cannot be encoded, or the value has a null
-   *     in a collection or is nested deeper than 100 records
+   * @param type the type as which the value will be decoded; for a sealed interface, the actual
+   *     subtype is encoded too
+   * @throws SwarmException if the type contains an unsupported type, a collection contains null, or
+   *     records are nested more than 100 levels deep
    */
   public <T> byte[] encode(Class<T> type, T value) {
     EncodeBuffer buffer = new EncodeBuffer();
@@ -59,9 +63,10 @@ public final class RecordCodec {
   }
 
   /**
-   * Appends an encoded value to a buffer; on failure, the buffer holds what it held before.
+   * Encodes a value and appends it to a buffer. If a {@link SwarmException} is thrown, the buffer
+   * keeps its previous contents.
    *
-   * @throws SwarmException as {@link #encode(Class, Object)}
+   * @throws SwarmException in the same cases as {@link #encode(Class, Object)}
    */
   public <T> void encode(Class<T> type, T value, EncodeBuffer buffer) {
     Objects.requireNonNull(value, "value");
@@ -77,9 +82,10 @@ public final class RecordCodec {
   }
 
   /**
-   * Decodes a value that takes up the whole array.
+   * Decodes a value that occupies the whole array.
    *
-   * @throws CorruptDataException if the bytes are not such a value, naming the component
+   * @throws CorruptDataException if the bytes are not a valid encoding of the type; the message
+   *     names the failing component
    */
   public <T> T decode(Class<T> type, byte[] bytes) {
     Input in = new Input(bytes, 0, bytes.length);
@@ -97,11 +103,11 @@ public final class RecordCodec {
   }
 
   /**
-   * Decodes a value from the position of a buffer on, and moves the position behind it. Buffers
-   * without an accessible array are copied first.
+   * Decodes a value that starts at the buffer's position, and advances the position past the value.
+   * A buffer without an accessible array is copied first.
    *
-   * @throws CorruptDataException if the bytes are not such a value, naming the component; the
-   *     position does not move then
+   * @throws CorruptDataException if the bytes are not a valid encoding of the type; the message
+   *     names the failing component, and the position is unchanged
    */
   public <T> T decode(Class<T> type, ByteBuffer buffer) {
     int start = buffer.position();
@@ -141,20 +147,22 @@ public final class RecordCodec {
   }
 
   /**
-   * The form of a value that nodes of a feature level understand: the value itself, or one with
-   * older forms of what they do not know.
+   * Converts a value to a form that nodes of the given feature level can read. Returns the value
+   * itself if it needs no conversion, or otherwise a copy in which newer parts are replaced by
+   * their older equivalents.
    *
-   * @throws FeatureLevelException if a part has no older form, naming it
+   * @throws FeatureLevelException if a part has no older equivalent; the message names that part
    */
   public <T> T atLevel(Class<T> type, T value, int level) {
     return atLevel(type, value, null, level);
   }
 
   /**
-   * The same for a value that follows on another one, at the cost of what differs.
+   * Converts a value to a form that nodes of the given feature level can read, skipping the parts
+   * that it shares with a previous version of the value.
    *
-   * @param known a value in the form of that level; null for none
-   * @throws FeatureLevelException if a part has no older form, naming it
+   * @param known a previous version that is already valid at that level, or null if there is none
+   * @throws FeatureLevelException if a part has no older equivalent; the message names that part
    */
   public <T> T atLevel(Class<T> type, T value, @Nullable T known, int level) {
     if (level >= FeatureLevel.LATEST) {
@@ -169,9 +177,9 @@ public final class RecordCodec {
   }
 
   /**
-   * Prepares for a type, so that its first use is fast.
+   * Creates the codec for a type in advance, so that the first use of the type is fast.
    *
-   * @throws SwarmException if the type has a part that cannot be encoded, naming it
+   * @throws SwarmException if the type contains an unsupported type; the message names that type
    */
   public void prepare(Class<?> type) {
     codec(type);
@@ -182,7 +190,10 @@ public final class RecordCodec {
     return known != null ? known : make(type);
   }
 
-  /** Shows the codecs of a type to other threads only when all of them are complete. */
+  /**
+   * Creates the codecs for a type and the types that it contains. They are published to other
+   * threads only after all of them are initialized.
+   */
   private synchronized ValueCodec make(Class<?> type) {
     @Nullable ValueCodec known = codecs.get(type);
     if (known != null) {

@@ -12,11 +12,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records: the length in bytes, one bit for each component that is not left out (seven to a byte,
- * the eighth says that another byte follows), then those components in order of declaration.
+ * Encodes a record as its length in bytes, a presence bitmap, and the present components in
+ * declaration order. Each bitmap byte covers seven components, and its eighth bit indicates that
+ * another bitmap byte follows.
  *
- * <p>The length lets a reader skip components that it does not know, and the bits tell it which of
- * its own the writer did not know. A record without any component to write has length zero.
+ * <p>The length lets a reader skip unknown components, and the bitmap shows which components the
+ * writer omitted or did not have. A record whose components are all omitted has length zero.
  */
 final class RecordValueCodec extends ValueCodec {
   static final int MAX_COMPONENTS = 63;
@@ -29,15 +30,21 @@ final class RecordValueCodec extends ValueCodec {
   private volatile @Nullable Newer @Nullable [] newer;
   private volatile int @Nullable [] withNewer;
 
-  /** No method handle: one that spreads an array takes milliseconds to make, for each arity. */
-  @SuppressWarnings("NullAway.Init") // set by complete()
+  /**
+   * The record's canonical constructor. Reflection is used because creating a method handle that
+   * spreads an array takes milliseconds for each arity.
+   */
+  @SuppressWarnings("NullAway.Init") // The field is set by complete().
   private Constructor<?> constructor;
 
   RecordValueCodec(Class<?> type) {
     this.type = type;
   }
 
-  /** Finishes the codec; apart from the constructor because types may be recursive. */
+  /**
+   * Finishes the initialization of this codec. This step is separate from the constructor because
+   * types may be recursive.
+   */
   void complete(RecordComponent[] inOrder, List<Component> codecs, Constructor<?> canonical) {
     declared = inOrder;
     components = codecs.toArray(Component[]::new);
@@ -61,7 +68,8 @@ final class RecordValueCodec extends ValueCodec {
     }
     for (int i = 0;
         i < bitBytes;
-        i++) { // also empty ones, so that the reader does not stop before the last
+        // Empty bitmap bytes are written too, so that the reader consumes all reserved bytes.
+        i++) {
       int more = i < bitBytes - 1 ? CONTINUES : 0;
       out.setByte(bitsAt + i, (int) (bits & (CONTINUES - 1)) | more);
       bits >>>= BITS_PER_BYTE;
@@ -94,7 +102,10 @@ final class RecordValueCodec extends ValueCodec {
     return older == null ? value : construct(older);
   }
 
-  /** What each component says of the readers that know it; null for one that all know. */
+  /**
+   * Returns the feature level annotation of each component. An element is null if all levels
+   * support the component.
+   */
   private @Nullable Newer[] newer() {
     @Nullable Newer[] found = newer;
     if (found == null) {
@@ -104,7 +115,10 @@ final class RecordValueCodec extends ValueCodec {
     return found;
   }
 
-  /** The components that may have a part which some reader does not understand. */
+  /**
+   * Returns the indexes of the components that may contain something that older feature levels do
+   * not support.
+   */
   private int[] withNewer() {
     int[] found = withNewer;
     if (found == null) {

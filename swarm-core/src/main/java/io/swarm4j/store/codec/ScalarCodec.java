@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Values without components. */
+/** Encodes scalar values, such as strings, numbers and timestamps. */
 final class ScalarCodec<T> extends ValueCodec {
   private final BiConsumer<EncodeBuffer, T> writer;
   private final Function<Input, T> reader;
@@ -16,7 +16,7 @@ final class ScalarCodec<T> extends ValueCodec {
     this.reader = reader;
   }
 
-  /** The codecs of all scalar types. */
+  /** Returns the codecs of all scalar types. */
   static Map<Class<?>, ValueCodec> all() {
     return Map.of(
         String.class,
@@ -42,7 +42,7 @@ final class ScalarCodec<T> extends ValueCodec {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the factory pairs codecs with the declared types of components
+  @SuppressWarnings("unchecked") // The factory chooses the codec by the declared type.
   void write(EncodeBuffer out, Object value) {
     writer.accept(out, (T) value);
   }

@@ -4,8 +4,9 @@ import io.swarm4j.model.Scope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scope of an object. The default scope is left out, so that its objects are written as before
- * there were scopes; the objects of another share one copy of its name.
+ * Encodes the name of an object's scope. The default scope is omitted, so that its objects have the
+ * same encoding as before scopes were introduced. Decoded names are interned, so the objects of a
+ * scope share one string.
  */
 final class ScopeNameCodec extends ValueCodec {
 

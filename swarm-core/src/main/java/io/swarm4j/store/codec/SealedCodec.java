@@ -10,7 +10,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Values of a sealed interface: the tag of the permitted type's simple name, then the value. */
+/**
+ * Encodes a value of a sealed interface as the {@linkplain Tags tag} of its type's simple name,
+ * followed by the value.
+ */
 final class SealedCodec extends ValueCodec {
   private final Class<?> type;
   private final Map<Class<?>, Leaf> byClass = new IdentityHashMap<>();
@@ -20,7 +23,10 @@ final class SealedCodec extends ValueCodec {
     this.type = type;
   }
 
-  /** Says which types are permitted; apart from the constructor because types may be recursive. */
+  /**
+   * Sets the permitted types. This step is separate from the constructor because types may be
+   * recursive.
+   */
   void permit(List<Leaf> leaves) {
     byTag = Tags.index(type, leaves, leaf -> leaf.type.getSimpleName());
     byTag.values().forEach(leaf -> byClass.put(leaf.type, leaf));
@@ -91,7 +97,7 @@ final class SealedCodec extends ValueCodec {
     return leaf.codec.read(in);
   }
 
-  /** A permitted record or enum. */
+  /** A record or enum type that the sealed interface permits, with its tag and codec. */
   static final class Leaf {
     private final Class<?> type;
     private final int tag;

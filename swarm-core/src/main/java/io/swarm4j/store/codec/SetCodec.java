@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sets, in their iteration order; what is read keeps that order and is unmodifiable. */
+/** Encodes a set in iteration order. Decoded sets keep that order and are unmodifiable. */
 final class SetCodec extends ContainerCodec {
   private final ValueCodec element;
 

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Two-byte numbers in place of names: of enum constants and of the permitted types of a sealed
- * interface.
+ * Computes the two-byte tags that identify enum constants and the permitted types of a sealed
+ * interface in encoded data.
  *
- * <p>They are drawn from the name alone, so that nothing depends on the order of declarations, and
- * adding a name never changes another's number. Two names of one type with the same number are
- * refused when the codec is made, long before anything is written.
+ * <p>A tag is a hash of the name alone, so it does not depend on declaration order, and adding a
+ * name never changes another tag. A collision between two names of one type is rejected when the
+ * codec is created, before anything is written.
  */
 final class Tags {
   private static final int FNV_OFFSET = 0x811C9DC5;

@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads the values of one type. */
+/** Encodes and decodes the values of one type. */
 abstract class ValueCodec {
 
   abstract void write(EncodeBuffer out, Object value);
@@ -12,40 +12,44 @@ abstract class ValueCodec {
   abstract Object read(Input in);
 
   /**
-   * The value as readers of a feature level understand it: itself, or with older forms in it.
+   * Converts a value to a form that readers at the given feature level support. Returns the value
+   * itself if it needs no conversion.
    *
-   * @param known a value that they understand: what both have in common is not looked at
-   * @throws Newer.Failure if a part of it has no older form
+   * @param known a previous version that is already valid at that level, or null; parts that it
+   *     shares with {@code value} are skipped
+   * @throws Newer.Failure if a part of the value has no older equivalent
    */
   Object atLevel(Object value, @Nullable Object known, int level) {
     return value;
   }
 
   /**
-   * Whether a value may have a part that readers of some feature level do not understand.
+   * Returns whether values of this type can contain something that older feature levels do not
+   * support.
    *
-   * @param seen types that need no second look; may be recursive
+   * @param seen the codecs that have already been visited, which stops the recursion for recursive
+   *     types
    */
   boolean hasNewer(Set<ValueCodec> seen) {
     return false;
   }
 
-  /** The value of a component that was left out. */
+  /** Returns the default value that a record component of this type gets if it was omitted. */
   @Nullable Object absent() {
     return null;
   }
 
-  /** Whether a component with this value is left out. */
+  /** Returns whether a record component with the given value is omitted from the encoding. */
   boolean isAbsent(@Nullable Object value) {
     return value == null;
   }
 
-  /** Writes the value of a component that is not left out. */
+  /** Writes the value of a record component that is not omitted. */
   void writeComponent(EncodeBuffer out, @Nullable Object value) {
     write(out, Objects.requireNonNull(value));
   }
 
-  /** Reads the value of a component that was not left out. */
+  /** Reads the value of a record component that is present in the input. */
   @Nullable Object readComponent(Input in) {
     return read(in);
   }

@@ -1,4 +1,7 @@
-/** Compact binary form of immutable model objects, for logs, snapshots and messages. */
+/**
+ * The compact binary encoding of immutable model objects that logs, snapshots and messages between
+ * nodes use. Start with {@link io.swarm4j.store.codec.RecordCodec}.
+ */
 @Internal
 @NullMarked
 package io.swarm4j.store.codec;
