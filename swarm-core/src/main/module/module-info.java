@@ -1,4 +1,6 @@
-/** What a swarm is and does: its model and state, managers, agents, and their simulation. */
+/**
+ * The core of Swarm4J, which contains the data model, the state store, the manager and agent logic, and the simulator.
+ */
 module io.swarm4j.core {
   requires java.management;
   requires java.naming;

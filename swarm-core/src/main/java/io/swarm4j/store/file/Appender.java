@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that writes the log, and the queue in front of it.
+ * Owns the log's writer thread and the queue of records that wait to be written.
  *
- * <p>What is queued while a force is in flight is written together next; a record that comes alone
- * is written at once. Thread-safe.
+ * <p>Records that are queued during an fsync are written together in the next batch (group commit).
+ * A record that arrives while the writer is idle is written immediately. This class is thread-safe.
  */
 final class Appender {
   private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
@@ -35,9 +35,10 @@ final class Appender {
   private @Nullable UnavailableException refusal;
 
   /**
-   * Takes over the writer and the lock of the directory, to be closed at the end.
+   * Creates an appender that takes ownership of the writer and the directory lock, and closes both
+   * when it is closed.
    *
-   * @param directory how messages call it
+   * @param directory the name of the directory, for messages
    */
   Appender(String directory, LogWriter writer, Closeable directoryLock, ThreadFactory threads) {
     this.directory = directory;
@@ -69,7 +70,8 @@ final class Appender {
   }
 
   /**
-   * Writes what is queued, then closes all; waits for that, except on the thread that has to do it.
+   * Writes the queued records, and then closes the writer and releases the directory lock. Waits
+   * for this to finish, unless it is called on the writer thread.
    */
   void close() {
     refuse(new UnavailableException("The log in " + directory + " is closed"));
@@ -115,7 +117,10 @@ final class Appender {
     }
   }
 
-  /** Waits for records; false when the log is to be closed and all are written. */
+  /**
+   * Waits for queued records and moves them to the current batch. Returns false if the log is
+   * closing and the queue is empty.
+   */
   private boolean takeBatch() throws InterruptedException {
     synchronized (lock) {
       while (queue.isEmpty() && refusal == null) {
@@ -127,7 +132,10 @@ final class Appender {
     }
   }
 
-  /** Refuses all from now on: what a failed write has left on disk is known only after reading. */
+  /**
+   * Fails all pending and future records. After a failed write, the contents of the file are
+   * unknown until the log is opened and read again.
+   */
   private void fail(Throwable cause) {
     StorageException failure =
         new StorageException(
@@ -151,7 +159,8 @@ final class Appender {
       failure.addSuppressed(alsoFailed);
     }
     for (Entry entry : lost) {
-      entry.done().completeExceptionally(failure); // does nothing to those that are on disk
+      // This has no effect on records that were already synced.
+      entry.done().completeExceptionally(failure);
     }
   }
 

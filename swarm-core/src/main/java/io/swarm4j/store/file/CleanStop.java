@@ -8,9 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 
 /**
- * Records, in a file of its own, the last index at a clean stop. A segment that was cut short has
- * lost its end mark too, and looks like one whose last write was interrupted. A log only grows, so
- * the record stays true after the next start.
+ * Records the log's last index in a separate file when the log is closed cleanly.
+ *
+ * <p>A truncated segment has lost its end marker, so without this file it would look like a segment
+ * whose last write was interrupted. The log only grows, so the recorded index remains a valid lower
+ * bound after the next start.
  */
 final class CleanStop {
 
@@ -31,10 +33,10 @@ final class CleanStop {
   }
 
   /**
-   * Refuses a log that ends before the record.
+   * Checks that the log reaches at least the index that was recorded at the last clean shutdown.
    *
-   * @param segment the name of the newest one
-   * @throws DamageException if it does, or the record is damaged
+   * @param segment the name of the newest segment, for the error message
+   * @throws DamageException if the log is shorter, or the file with the recorded index is damaged
    */
   static void verify(Disk disk, String segment, long lastIndex) throws IOException {
     long recorded = disk.list().contains(NAME) ? read(disk) : 0;

@@ -2,7 +2,10 @@ package io.swarm4j.store.file;
 
 import io.swarm4j.store.CorruptDataException;
 
-/** A damaged place in a file, before it is known what follows from it. */
+/**
+ * Reports damage in a log file. Recovery catches this exception and decides whether to fail or to
+ * salvage the log.
+ */
 final class DamageException extends CorruptDataException {
   private static final long serialVersionUID = 1L;
 

@@ -15,12 +15,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sole use of a directory, among all processes and inside this one.
+ * An exclusive lock on a directory, which is effective both between processes and within this
+ * process.
  *
- * <p>Other processes are kept out by a lock on the file {@code lock}, which the operating system
- * ends with the process. It does not keep out this process: there, on many systems, a second
- * attempt on the same file would even end the first one's lock as it gives up. So each process
- * first makes a file whose name tells it from all processes before and after it.
+ * <p>Other processes are excluded by an operating system lock on the file {@code lock}, which is
+ * released when the process exits. That lock does not protect against this process, and on many
+ * systems a failed second attempt would even release it by closing the file. Each process therefore
+ * first creates a marker file whose name contains its process id and start time.
  */
 public final class DirectoryLock implements Closeable {
   static final String LOCK = "lock";
@@ -35,9 +36,9 @@ public final class DirectoryLock implements Closeable {
   }
 
   /**
-   * Takes the lock.
+   * Acquires the lock on a directory without waiting.
    *
-   * @throws StorageException if someone else has it
+   * @throws StorageException if this process or another process already holds the lock
    */
   public static DirectoryLock take(Path directory) throws IOException {
     ProcessHandle self = ProcessHandle.current();
@@ -87,7 +88,10 @@ public final class DirectoryLock implements Closeable {
     }
   }
 
-  /** Those of processes that ended without closing: the lock tells that none of them lives. */
+  /**
+   * Deletes the marker files of processes that exited without releasing the lock. The caller holds
+   * the lock, so none of those processes is still using the directory.
+   */
   private static void deleteOldMarkers(Path directory, Path own) throws IOException {
     try (DirectoryStream<Path> markers = Files.newDirectoryStream(directory, MARKER_PREFIX + "*")) {
       for (Path marker : markers) {

@@ -6,38 +6,42 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One directory of a file system, as far as the log needs it; files are known by their names.
+ * The file operations that the log needs within one directory. Files are identified by name. Tests
+ * implement this interface to simulate a disk.
  *
- * <p>The seam at which tests take the place of the disk. Changes to the directory itself are only
- * sure to last after {@link #sync}, contents only after {@link DiskFile#force}.
+ * <p>Changes to the directory are durable only after {@link #sync}, and file contents only after
+ * {@link DiskFile#force}.
  */
 interface Disk {
 
-  /** Keeps all others out until it is closed. */
+  /** Locks the directory for exclusive use until the returned handle is closed. */
   Closeable lock() throws IOException;
 
-  /** Brings what an earlier version has left into today's form; needs the lock. */
+  /**
+   * Converts the files of earlier versions to the current layout. The caller must hold the
+   * directory lock.
+   */
   default void migrate() throws IOException {}
 
-  /** Names of all files, sorted. */
+  /** Returns the names of all files, sorted. */
   List<String> list() throws IOException;
 
-  /** Makes an empty file, in place of one that may be there. */
+  /** Creates an empty file, replacing any existing file with that name. */
   DiskFile create(String name) throws IOException;
 
-  /** Opens a file that is there. */
+  /** Opens an existing file. */
   DiskFile open(String name) throws IOException;
 
-  /** Gives a file another name, in place of one that may be there, in one step. */
+  /** Renames a file atomically, replacing any existing file with the new name. */
   void rename(String from, String to) throws IOException;
 
-  /** Deletes a file if it is there. */
+  /** Deletes a file if it exists. */
   void delete(String name) throws IOException;
 
-  /** Makes the changes to the directory last. */
+  /** Makes the preceding file creations, renames and deletions durable. */
   void sync() throws IOException;
 
-  /** How messages call a file. */
+  /** Returns the path of a file for use in messages. */
   String describe(String name);
 
   /** An open file. */
@@ -45,15 +49,18 @@ interface Disk {
 
     long size() throws IOException;
 
-    /** Reads until the buffer is full or the file ends. */
+    /** Reads from the given position until the buffer is full or the end of the file is reached. */
     void read(ByteBuffer into, long position) throws IOException;
 
-    /** Writes the whole buffer. */
+    /** Writes all remaining bytes of the buffer at the given position. */
     void write(ByteBuffer from, long position) throws IOException;
 
     void truncate(long size) throws IOException;
 
-    /** Makes what was written last; with metadata, all about the file, else what reading needs. */
+    /**
+     * Makes the written data durable. If {@code metadata} is true, all file metadata is synced too.
+     * Otherwise only the metadata needed to read the data is synced.
+     */
     void force(boolean metadata) throws IOException;
 
     @Override

@@ -34,20 +34,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of a single manager that survives a restart: entries in a checksummed file, encrypted,
- * compacted by snapshots.
+ * The persistent log of a single manager. Entries are encrypted and stored in a checksummed {@link
+ * LogFile}, which snapshots keep compact. The manager is the leader as soon as the log is open.
  *
- * <p>An entry counts as committed when it is on disk; entries that queue up while the disk is busy
- * share one write. It leads from the moment it is open. Thread-safe.
+ * <p>An entry is committed once it is on disk. Entries that queue up while the disk is busy are
+ * written together. Nothing is replicated, so the log survives a restart but not the loss of its
+ * disk.
+ *
+ * <p>This class owns the log file and the data keys, and is thread-safe. Commits are delivered on
+ * the {@code swarm-log} thread, and snapshots are written on a separate background thread.
  */
 public final class DurableLog implements Log {
   private static final Logger LOG = LoggerFactory.getLogger(DurableLog.class);
   private static final int FULL_ENTRY = 4096;
 
-  /** What entries are sealed with, so that nothing else passes for one. */
+  /**
+   * The associated data for encrypting log entries, which prevents other encrypted data from being
+   * accepted as an entry.
+   */
   private static final byte[] ENTRY = {'E'};
 
-  /** Written since the last snapshot, in bytes, from which the next one is due. */
+  /** Number of bytes written since the last snapshot that triggers the next snapshot. */
   private static final long SNAPSHOT_AFTER = 32L << 20;
 
   private final Path directory;
@@ -66,10 +73,10 @@ public final class DurableLog implements Log {
   private long unsnapshotted;
 
   /**
-   * Describes the log of a directory; nothing is touched before {@link #open}.
+   * Creates a log for a directory. The directory is not accessed until {@link #open} is called.
    *
-   * @param directory made if it is not there
-   * @param unlockKey opens the data keys that are kept in the directory; null if they are not
+   * @param directory the directory of the log, which is created if it does not exist
+   * @param unlockKey the key that decrypts the data keys in the directory, or null if they are not
    *     locked
    */
   public DurableLog(Path directory, OpenOptions options, @Nullable UnlockKey unlockKey, Time time) {
@@ -90,7 +97,11 @@ public final class DurableLog implements Log {
     this.snapshotThreads = time.newThreads("swarm-snapshot");
   }
 
-  /** Whether a directory holds such a log. */
+  /**
+   * Returns whether a directory contains the log of a single manager.
+   *
+   * @throws StorageException if the directory exists but cannot be read
+   */
   public static boolean isIn(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       List<String> names = files.map(file -> file.getFileName().toString()).toList();
@@ -105,7 +116,10 @@ public final class DurableLog implements Log {
     }
   }
 
-  /** The state that a directory holds, of a log that is not in use now. */
+  /**
+   * Reads the state from the log in a directory. The log must not be in use, and its data keys must
+   * not be locked.
+   */
   public static View read(Path directory, Time time) {
     LastState last = new LastState();
     try (DurableLog log = new DurableLog(directory, OpenOptions.defaults(), null, time)) {
@@ -114,10 +128,17 @@ public final class DurableLog implements Log {
     return last.state();
   }
 
-  /** Moves what {@link #isIn} finds, and the keys for it, into another directory. */
+  /**
+   * Moves the files of a single manager's log, including its data keys, to another directory.
+   *
+   * @throws CorruptDataException if the files have names with non-ASCII digits, which versions up
+   *     to 0.2.0 could write
+   * @throws StorageException if the files cannot be moved
+   */
   public static void move(Path directory, Path target) {
     try (Stream<Path> files = Files.list(directory)) {
-      if (LocalizedNames.areIn(directory)) { // so it was never read, and nothing has its state
+      // Such a log was never read, so its state has not been carried over to another log.
+      if (LocalizedNames.areIn(directory)) {
         throw new CorruptDataException(
             directory
                 + " holds two swarms, because versions up to 0.2.0 did not find the log of a single"
@@ -181,7 +202,8 @@ public final class DurableLog implements Log {
     }
     byte[] bytes = keys().seal.seal(codec.encode(LogEntry.class, entry), ENTRY);
     CompletableFuture<Long> written = new CompletableFuture<>();
-    // Before the record is handed over: else the caller's thread might overtake the writer's.
+    // Attach the callback before the record is queued. Otherwise it could run on the caller's
+    // thread and be reordered with the callbacks on the writer thread.
     CompletionStage<Void> committed =
         written.thenAccept(
             index -> {
@@ -228,8 +250,11 @@ public final class DurableLog implements Log {
   }
 
   /**
-   * Encrypts with a new key from now on, and the whole state with it soon. Older keys are forgotten
-   * when the log is opened next and no longer holds anything that needs them.
+   * Generates a new data key for all further entries, and starts a background snapshot that
+   * re-encrypts the whole state with it. Older keys are deleted when the log is next opened and no
+   * stored data needs them.
+   *
+   * @throws UnavailableException if the log is not open
    */
   public void rotateKeys() {
     LogFile open = file;
@@ -254,7 +279,10 @@ public final class DurableLog implements Log {
     }
   }
 
-  /** Opened when first needed: the process that reads the file has the directory for itself. */
+  /**
+   * Returns the data keys, loading or creating them on first use. They are loaded lazily so that
+   * this happens while the directory is locked.
+   */
   private synchronized Keys keys() {
     Keys present = keys;
     if (present == null) {
@@ -264,7 +292,10 @@ public final class DurableLog implements Log {
     return present;
   }
 
-  /** The keys for what is stored already: new ones would replace what is left of them. */
+  /**
+   * Returns the data keys for decrypting stored data. Unlike {@link #keys()}, this never creates
+   * keys, because new keys would overwrite the remaining key files.
+   */
   private synchronized Keys existingKeys() {
     if (keys == null) {
       keys = new Keys(KeyVault.open(directory, unlockKey));
@@ -272,7 +303,7 @@ public final class DurableLog implements Log {
     return keys;
   }
 
-  /** Keeps the state that a log leads to. */
+  /** A replica that only accumulates the state produced by the log's entries. */
   private static final class LastState implements Replica {
     private View state = View.EMPTY;
 
@@ -301,7 +332,7 @@ public final class DurableLog implements Log {
     }
   }
 
-  /** What the log is encrypted with. */
+  /** The data keys and the cipher with which the log is encrypted. */
   private static final class Keys {
     private final KeyVault vault;
     private final Seal seal;
@@ -318,14 +349,17 @@ public final class DurableLog implements Log {
       seal.use(vault.ring());
     }
 
-    /** All that the log holds has been decrypted by now. */
+    /**
+     * Deletes the keys that are older than any key used for decryption so far. Call this only after
+     * the whole log has been read.
+     */
     void forgetWhatIsNotNeeded() {
       vault.store(vault.ring().from(seal.oldestOpened()));
       seal.use(vault.ring());
     }
   }
 
-  /** Collects what the file holds. */
+  /** Decrypts and collects the snapshot and the entries while the log file is replayed. */
   private final class Loader implements Replay {
     private View state = View.EMPTY;
     private final List<LogEntry> entries = new ArrayList<>();

@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The first 32 bytes of each file: what it is, the version of its format, the index it is about,
- * and a checksum. This layout holds for all versions.
+ * The 32-byte header of every segment and snapshot file. It holds the file type, the format
+ * version, a checksum, an index and a term. All format versions use this layout.
  *
- * @param index of a segment's first record, or of a snapshot
- * @param term of a snapshot; 0 in a segment
+ * @param index the index of a segment's first record, or of the last record that a snapshot covers
+ * @param term the term of a snapshot, or 0 for a segment
  */
 record FileHeader(Kind kind, long index, long term) {
   static final int BYTES = 32;
@@ -24,7 +24,7 @@ record FileHeader(Kind kind, long index, long term) {
   private static final int TERM_AT = 24;
   private static final int VERSION = 1;
 
-  /** Kinds of files. */
+  /** The file types, each identified by its magic bytes. */
   enum Kind {
     SEGMENT("SW4J-LOG", "a segment of a Swarm4J log"),
     SNAPSHOT("SW4J-SNP", "a Swarm4J snapshot");
@@ -45,10 +45,10 @@ record FileHeader(Kind kind, long index, long term) {
   }
 
   /**
-   * Reads a header from the start of a file.
+   * Parses the header at the start of a file.
    *
-   * @throws DamageException if it is damaged, or of another file
-   * @throws CorruptDataException if a newer version wrote it
+   * @throws DamageException if the header is damaged, or does not match the file's type or name
+   * @throws CorruptDataException if the file was written in a newer format version
    */
   static FileHeader read(Kind kind, String file, ByteBuffer bytes, long nameIndex) {
     if (bytes.limit() < BYTES) {

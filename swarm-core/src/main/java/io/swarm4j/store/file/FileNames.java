@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names of the files in a log's directory; numbers are padded so that names sort by index. */
+/**
+ * Builds and parses the names of the files in a log directory. Indexes are zero-padded, so that
+ * names sort by index.
+ */
 final class FileNames {
   static final String UNFINISHED = ".tmp";
   static final String DAMAGED = ".damaged";
@@ -27,22 +30,28 @@ final class FileNames {
     return String.format(Locale.ROOT, "snapshot-%019d.snap", index);
   }
 
-  /** The segments among some files, by the index of the first record. */
+  /** Returns the segment files among the given names, keyed by the index of their first record. */
   static SortedMap<Long, String> segments(List<String> names) {
     return byIndex(names, SEGMENT);
   }
 
-  /** The snapshots among some files, by index. */
+  /** Returns the snapshot files among the given names, keyed by index. */
   static SortedMap<Long, String> snapshots(List<String> names) {
     return byIndex(names, SNAPSHOT);
   }
 
-  /** Whether a file is one that was never finished. */
+  /**
+   * Returns whether the name is that of a temporary segment or snapshot file that was never
+   * completed.
+   */
   static boolean isLeftOver(String name) {
     return LEFT_OVER.matcher(name).matches();
   }
 
-  /** Whether a name begins and ends like that of a segment or snapshot, but is none. */
+  /**
+   * Returns whether the name has the prefix and suffix of a segment or snapshot file, but no valid
+   * index.
+   */
   static boolean isUnknown(String name) {
     return (name.startsWith("segment-")
             && name.endsWith(".log")

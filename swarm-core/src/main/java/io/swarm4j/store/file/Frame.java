@@ -5,30 +5,31 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit of a segment: a header of 32 bytes, and a payload that is padded to a multiple of 8.
+ * The unit of storage in a log segment. A frame is a 32-byte header followed by a payload that is
+ * padded to a multiple of 8 bytes.
  *
  * <pre>
- *  0  kind       4 bytes, never zero
- *  4  checksum   4 bytes, CRC32C of place, header and padded payload
- *  8  length     4 bytes, of the payload without padding
- * 12  unsynced   4 bytes, how many records before this one may not have reached the disk yet when
- *                it was written
- * 16  index      8 bytes
- * 24  term       8 bytes
+ *  0 kind      4 bytes, never zero
+ *  4 checksum  4 bytes, CRC32C of the position, the header and the padded payload
+ *  8 length    4 bytes, length of the payload without padding
+ * 12 unsynced  4 bytes, number of preceding records that had not been synced when this
+ *              frame was written
+ * 16 index     8 bytes
+ * 24 term      8 bytes
  * </pre>
  *
- * <p>The checksum also covers the first index of the segment and the frame's offset in it, so that
- * nothing is a frame but at the place it was written for: neither bytes of another file, nor a copy
- * of a frame inside a payload.
+ * <p>The checksum also covers the segment's first index and the frame's offset, so a frame is valid
+ * only at the position for which it was written. Bytes from another file, or a copy of a frame
+ * inside a payload, cannot be mistaken for a frame.
  *
- * @param offset where it begins in the segment, in bytes
- * @param length of the payload
+ * @param offset the position of the frame in the segment, in bytes
+ * @param length the length of the payload, in bytes
  */
 record Frame(Kind kind, int offset, int length, int unsynced, long index, long term) {
   static final int HEADER = 32;
   static final int ALIGNMENT = 8;
 
-  /** Longest payload, in bytes. */
+  /** Maximum payload length, in bytes. */
   static final int MAX_LENGTH = 256 << 20;
 
   private static final int CHECKSUM_AT = 4;
@@ -37,14 +38,17 @@ record Frame(Kind kind, int offset, int length, int unsynced, long index, long t
   private static final int INDEX_AT = 16;
   private static final int TERM_AT = 24;
 
-  /** Kinds of frames. */
+  /** The frame types, which are records and two kinds of end markers. */
   enum Kind {
     RECORD(0x53574A52),
 
-    /** The log was closed here: all before it is on disk, and nothing follows. */
+    /** Marks a clean close of the log. All earlier frames are on disk, and no frame follows. */
     CLOSED(0x53574A43),
 
-    /** All before it is on disk, and there is a segment that continues from here. */
+    /**
+     * Marks the end of a full segment. All earlier frames are on disk, and the log continues in the
+     * next segment.
+     */
     SEALED(0x53574A53);
 
     private final int code;
@@ -63,7 +67,10 @@ record Frame(Kind kind, int offset, int length, int unsynced, long index, long t
     }
   }
 
-  /** Number of bytes from the frame's first to the next frame's first. */
+  /**
+   * Returns the total size of a frame with the given payload length, including its header and
+   * padding.
+   */
   static int size(int length) {
     return HEADER + padded(length);
   }
@@ -80,12 +87,18 @@ record Frame(Kind kind, int offset, int length, int unsynced, long index, long t
     return offset + HEADER;
   }
 
-  /** The newest record that was on disk for sure when this frame was written. */
+  /**
+   * Returns the index of the newest record that was known to be on disk when this frame was
+   * written.
+   */
   long syncedIndex() {
     return (kind == Kind.RECORD ? index - 1 : index) - unsynced;
   }
 
-  /** Writes the header into the start of a buffer, with the checksum over it and the payload. */
+  /**
+   * Writes the frame header to the start of a buffer, including the checksum over the header and
+   * the payload.
+   */
   void writeHeader(ByteBuffer into, long segment, byte[] payload) {
     into.putInt(0, kind.code);
     into.putInt(LENGTH_AT, length);
@@ -98,7 +111,10 @@ record Frame(Kind kind, int offset, int length, int unsynced, long index, long t
     into.putInt(CHECKSUM_AT, (int) crc.getValue());
   }
 
-  /** The frame at an offset of a segment; null where there is none, or not a whole one. */
+  /**
+   * Reads the frame at an offset of a segment. Returns null if there is no complete frame with a
+   * valid checksum at that offset.
+   */
   static @Nullable Frame read(ByteBuffer segment, int offset, long firstIndex) {
     if (segment.limit() - offset < HEADER) {
       return null;

@@ -10,29 +10,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A disk space guard that leaves the history out of snapshots when the disk runs full, so that the
- * rest serves commits.
+ * Omits the change history from snapshots when the disk is nearly full, so that the remaining space
+ * stays available for commits.
  */
 @Internal
 public final class HistoryRoom {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRoom.class);
 
-  /** Left to the log, which grows by half of that between two snapshots. */
+  /**
+   * Disk space reserved for the log, in bytes. The log grows by about half of this amount between
+   * two snapshots.
+   */
   private static final long RESERVED = 64L << 20;
 
   private HistoryRoom() {}
 
-  /** Writes a snapshot. */
+  /** One attempt to write a snapshot. */
   @FunctionalInterface
   public interface Attempt<T> {
-    /** Writes this state. */
+    /** Writes a snapshot of the given state. */
     T write(View state) throws IOException;
   }
 
   /**
-   * Writes a snapshot into a directory: with the history if there is room, else without.
+   * Writes a snapshot of the state. The change history is omitted if the directory has too little
+   * free space, or if the attempt with the history fails.
    *
-   * @throws IOException if the attempt without history throws it
+   * @throws IOException if the attempt without the history fails
    */
   public static <T> T write(View state, Path directory, Attempt<T> attempt) throws IOException {
     long free = free(directory);
@@ -47,7 +51,8 @@ public final class HistoryRoom {
       return attempt.write(state);
     } catch (IOException | RuntimeException failed) {
       T written =
-          attempt.write(StoredHistory.forgotten(state)); // throws if the history is not to blame
+          // If this attempt fails too, the history was not the cause, and the exception propagates.
+          attempt.write(StoredHistory.forgotten(state));
       LOG.warn("the history is not kept over a restart: it cannot be written", failed);
       return written;
     }

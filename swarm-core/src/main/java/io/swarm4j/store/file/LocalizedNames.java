@@ -16,19 +16,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates the files that versions up to 0.2.0 named with the digits of the default locale, such as
+ * Migrates log files that versions up to 0.2.0 named with the digits of the default locale, such as
  * those of {@code ar-EG}.
  *
- * <p>Those versions did not find such files again. At each start they began a new log, whose first
- * segment replaced the former one. So a directory can hold one log for each kind of digits, and the
- * remains of earlier logs. What is certain to be one log is renamed; all else is refused.
+ * <p>Those versions could not find such files again. They started a new log at each start, whose
+ * first segment overwrote the previous first segment. A directory can therefore contain one log for
+ * each digit system, and the remains of earlier logs. The files are renamed only if they certainly
+ * belong to a single log. Otherwise the directory is rejected.
  */
 final class LocalizedNames {
   private static final Logger LOG = LoggerFactory.getLogger(LocalizedNames.class);
   private static final Pattern NAME =
       Pattern.compile("(segment-\\p{Nd}{19}\\.log|snapshot-\\p{Nd}{19}\\.snap)(\\.tmp)?");
 
-  /** Exists while files are renamed: ASCII names then belong to the same log as the others. */
+  /**
+   * Name of a marker file that exists during the migration. It indicates that the files with ASCII
+   * names and those with localized names belong to the same log.
+   */
   private static final String RENAMING = "renaming";
 
   private static final String SUPERSEDED = ".superseded";
@@ -36,9 +40,9 @@ final class LocalizedNames {
   private LocalizedNames() {}
 
   /**
-   * A segment or snapshot.
+   * A segment or snapshot file, together with the ASCII form of its name.
    *
-   * @param zero the first of the digits in its name
+   * @param zero the code point of the digit zero in the digit system that the file name uses
    */
   private record Named(Path file, String asciiName, int zero) {
     static Named of(Path file) {
@@ -65,16 +69,21 @@ final class LocalizedNames {
     }
   }
 
-  /** Whether a directory has files of a log whose names have other digits than ASCII's. */
+  /**
+   * Returns whether a directory contains log files with non-ASCII digits in their names, or an
+   * unfinished migration.
+   */
   static boolean areIn(Path directory) throws IOException {
     return Files.exists(directory.resolve(RENAMING))
         || list(directory).stream().anyMatch(file -> file.isLocalized() && file.isFinished());
   }
 
   /**
-   * Gives the log in a directory ASCII names. If that is interrupted, the next call finishes it.
+   * Renames the log files in a directory to use ASCII digits. If the migration is interrupted, the
+   * next call completes it.
    *
-   * @throws CorruptDataException if the files are of several logs; none is changed then
+   * @throws CorruptDataException if the files belong to several logs, in which case no file is
+   *     changed
    */
   static void migrate(Path directory, Disk disk) throws IOException {
     if (!areIn(directory)) {
@@ -102,8 +111,8 @@ final class LocalizedNames {
   }
 
   /**
-   * The snapshots that the newest log does not need. Its first segment, if that is still there,
-   * makes it complete without any.
+   * Returns the snapshots that may belong to an earlier log and that the newest log does not need.
+   * If the log's first segment still exists, the log is complete without any snapshot.
    */
   private static List<Named> doubtfulSnapshots(Path directory) throws IOException {
     List<Named> files = list(directory).stream().filter(Named::isFinished).toList();
@@ -155,7 +164,10 @@ final class LocalizedNames {
     }
   }
 
-  /** By way of its URI, which has the name also where the JVM takes file names for ASCII. */
+  /**
+   * Returns the file name, decoded from the file's URI. The URI preserves non-ASCII characters even
+   * if the JVM decodes file names as ASCII.
+   */
   private static String nameOf(Path file) {
     String path = file.toUri().getPath();
     return path == null ? file.getFileName().toString() : path.substring(path.lastIndexOf('/') + 1);

@@ -15,14 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory that keeps a log of opaque records, and the newest snapshot of what they led to.
+ * A write-ahead log of opaque records in a directory, together with the newest snapshot of the
+ * state that they produced.
  *
- * <p>Each record has an index, one more than that of the record before it, and a term that its
- * owner gives it. A record that was acknowledged survives the end of the process and of the
- * machine's power. One process at a time may use a directory.
+ * <p>Records have consecutive indexes, and a term that the caller assigns. A record is acknowledged
+ * only after an fsync, so it survives a process crash or a power failure. Only one process at a
+ * time may use a directory.
  *
- * <p>Thread-safe. One thread writes; it also runs what callers have attached to the stages that
- * they got, which should be short.
+ * <p>This class is thread-safe. A single thread writes the records in batches. That thread also
+ * runs the callbacks attached to the returned stages, so the callbacks should be short.
  */
 public final class LogFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogFile.class);
@@ -46,16 +47,17 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
-   * Opens the log of a directory and replays what it holds, before this returns and on the calling
-   * thread.
+   * Opens the log in a directory, and replays its contents on the calling thread before returning.
    *
-   * <p>Where a write was interrupted, its incomplete end is cut off: it was never acknowledged.
-   * Anything else that is not as it was written is damage.
+   * <p>The incomplete data of an interrupted write is truncated, because it was never acknowledged.
+   * Any other inconsistency is treated as damage.
    *
-   * @param directory made if it is not there, for its owner only
-   * @param threads makes the one thread that writes
-   * @throws CorruptDataException if the log is damaged, telling file, place, finding and remedy
-   * @throws StorageException if the directory can not be used, or is in use
+   * @param directory the directory of the log; if it does not exist, it is created with access for
+   *     its owner only
+   * @param threads creates the writer thread
+   * @throws CorruptDataException if the log is damaged; the message names the file, the position,
+   *     the problem and the remedy
+   * @throws StorageException if the directory cannot be accessed or is already in use
    */
   public static LogFile open(
       Path directory, OpenOptions options, ThreadFactory threads, Replay replay) {
@@ -110,29 +112,31 @@ public final class LogFile implements AutoCloseable {
         cause);
   }
 
-  /** What was found when it was opened. */
+  /** Returns a report of the log's condition when it was opened. */
   public Opened opened() {
     return opened;
   }
 
-  /** Index of the last record that was appended, on disk or not. */
+  /** Returns the index of the last appended record, which may not be on disk yet. */
   public long lastIndex() {
     return appender.lastIndex();
   }
 
-  /** Index of the last record that is on disk. */
+  /** Returns the index of the last record that has been synced to disk. */
   public long syncedIndex() {
     return writer.syncedIndex();
   }
 
   /**
-   * Appends a record. Records get their indexes in the order of the calls.
+   * Appends a record. Records receive their indexes in the order of the calls.
    *
-   * @param term handed back on replay
-   * @param payload not copied: it must not change any more
-   * @return its index, once it is on disk; fails with {@link StorageException} if it could not be
-   *     written, in which case it may or may not be there when the log is opened again, and with
-   *     {@link UnavailableException} if the log is closed
+   * <p>The returned stage fails with {@link UnavailableException} if the log is closed. It fails
+   * with {@link StorageException} if the write fails, in which case the record may or may not be
+   * present when the log is reopened.
+   *
+   * @param term the term that is returned with the record on replay
+   * @param payload the content, which is not copied and must not be modified afterwards
+   * @return a stage that completes with the record's index when the record is on disk
    * @throws SwarmException if the payload is longer than 256 MiB
    */
   public CompletionStage<Long> append(long term, byte[] payload) {
@@ -142,10 +146,11 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
-   * The same for who has something to do in the order of the records: what already depends on
-   * {@code done} is run by the thread that writes them.
+   * Appends a record and completes the given future. Callbacks that are already attached to {@code
+   * done} run on the writer thread, in record order.
    *
-   * @param done completed with the record's index, or as {@link #append(long, byte[])} fails
+   * @param done completed with the record's index, or exceptionally as described for {@link
+   *     #append(long, byte[])}
    * @throws SwarmException if the payload is longer than 256 MiB
    */
   void append(long term, byte[] payload, CompletableFuture<Long> done) {
@@ -161,14 +166,15 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
-   * Writes a snapshot, then gives back the space of the records that it covers. Appending continues
-   * meanwhile. Does nothing if there is a snapshot of that index or a later one.
+   * Writes a snapshot, and then deletes the segments that it covers. Records can be appended in the
+   * meantime. Does nothing if a snapshot with the same or a higher index exists.
    *
-   * @param index of the last record whose effect the state has; it must be on disk
-   * @param term of that record
+   * @param index the index of the last record that the state includes; that record must be on disk
+   * @param term the term of that record
    * @throws SwarmException if that record is not on disk yet
-   * @throws StorageException if it could not be written; the log and the snapshot before are as
-   *     they were
+   * @throws StorageException if the snapshot cannot be written; the log and the previous snapshot
+   *     are then unchanged
+   * @throws UnavailableException if the log is closed
    */
   public void snapshot(long index, long term, SnapshotWriter state) {
     synchronized (snapshotLock) {
@@ -211,7 +217,10 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  /** What is left is deleted when the log is opened next. */
+  /**
+   * Deletes the previous snapshot and the segments that the new snapshot covers. Files that cannot
+   * be deleted now are deleted when the log is next opened.
+   */
   private void dropWhatItCovers(long snapshotBefore) {
     try {
       disk.delete(FileNames.snapshot(snapshotBefore));
@@ -221,7 +230,7 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  /** Gives back the space of an unfinished file: the disk may be full. */
+  /** Deletes the temporary file of a failed snapshot, because the disk may be full. */
   private void discard(long index, Throwable failed) {
     try {
       disk.delete(FileNames.snapshot(index) + FileNames.UNFINISHED);
@@ -231,8 +240,8 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
-   * Writes what was appended so far, then closes; waits for both, except when called on the thread
-   * that writes. Idempotent.
+   * Writes all appended records and closes the log. Waits for this to finish, unless it is called
+   * on the writer thread. This method is idempotent.
    */
   @Override
   public void close() {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a log's directory, repairs what may be repaired, and makes it ready to be written. */
+/**
+ * Replays a log directory when it is opened, repairs the effects of a crash, and prepares the log
+ * for writing.
+ */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
@@ -37,13 +40,15 @@ final class LogRecovery {
   }
 
   /**
-   * Replays the log.
+   * Replays the log, and returns a writer that appends after the last record.
    *
-   * @throws CorruptDataException if it is damaged and salvage was not asked for
+   * @throws CorruptDataException if the log is damaged and the salvage option is off
    */
   LogWriter run() throws IOException {
     disk.migrate();
-    disk.sync(); // a process can end after renaming a snapshot, whose predecessors are deleted now
+    // The previous process may have exited after renaming a snapshot. Make that rename durable
+    // before the older files are deleted below.
+    disk.sync();
     List<String> names = disk.list();
     requireKnownNames(names);
     for (String name : names) {
@@ -58,7 +63,10 @@ final class LogRecovery {
     return new LogWriter(disk, options, segments, active, lastIndex, lastTerm);
   }
 
-  /** A file that looks like a part of the log, but is not read, could hold the newest records. */
+  /**
+   * Rejects file names that resemble log files but cannot be parsed. Ignoring such a file could
+   * lose the newest records.
+   */
   private void requireKnownNames(List<String> names) {
     for (String name : names) {
       if (FileNames.isUnknown(name)) {
@@ -70,7 +78,7 @@ final class LogRecovery {
     }
   }
 
-  /** What was found. */
+  /** Returns a report of what the recovery found. */
   Opened opened() {
     return new Opened(snapshotIndex, lastIndex, lastTerm, tornTail, movedAside);
   }
@@ -80,7 +88,8 @@ final class LogRecovery {
     Collections.reverse(newestFirst);
     for (long index : newestFirst) {
       if (snapshotIndex > 0) {
-        disk.delete(FileNames.snapshot(index)); // left over: the newer one was read to its end
+        // This snapshot is obsolete, because a newer snapshot has been read completely.
+        disk.delete(FileNames.snapshot(index));
       } else if (!options.salvage()) {
         readSnapshot(index);
       } else if (isWhole(index)) {
@@ -111,7 +120,10 @@ final class LogRecovery {
     }
   }
 
-  /** Deletes segments that only have records of the snapshot: left over from its making. */
+  /**
+   * Deletes the segments whose records are all covered by the snapshot. Such segments remain if the
+   * cleanup after the snapshot did not finish.
+   */
   private void dropCoveredSegments() throws IOException {
     List<Long> all = List.copyOf(segments);
     for (int i = 0; i + 1 < all.size() && all.get(i + 1) <= snapshotIndex + 1; i++) {
@@ -160,7 +172,10 @@ final class LogRecovery {
     }
   }
 
-  /** Judges the end of the newest segment, and continues there. */
+  /**
+   * Validates the end of the newest segment, truncates an interrupted write, and returns a writer
+   * that appends to that segment.
+   */
   private SegmentWriter resume(long first) throws IOException {
     SegmentReader newest = Objects.requireNonNull(reader);
     SegmentReader.Tail tail = newest.judgeTail();
@@ -191,9 +206,11 @@ final class LogRecovery {
   }
 
   /**
-   * Ends the log with the last record that was read, and continues from there.
+   * Salvages a damaged log by truncating it after the last readable record, and returns a writer
+   * that appends from there.
    *
-   * @param first the segment in which the damage is, or behind which one is missing
+   * @param first the first index of the segment that is damaged, or after which a segment is
+   *     missing
    */
   private SegmentWriter cutOff(long first) throws IOException {
     disk.delete(CleanStop.NAME);

@@ -7,10 +7,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Writes batches of records to disk, segment after segment.
+ * Writes batches of records to disk, and starts a new segment when the current segment is full.
  *
- * <p>One thread writes and closes; any thread may drop old segments meanwhile. After a failure only
- * closing is left to do.
+ * <p>Only one thread may write and close, but any thread may delete old segments concurrently.
+ * After a failure, the writer can only be closed.
  */
 final class LogWriter {
   private static final int MAX_BYTES_PER_FORCE = 1 << 20;
@@ -25,10 +25,10 @@ final class LogWriter {
   private volatile long syncedIndex;
 
   /**
-   * Continues after the last record, which is on disk.
+   * Creates a writer that appends after {@code lastIndex}, which must be on disk.
    *
-   * @param segments first indexes of all segments
-   * @param active the last of them
+   * @param segments the first index of each segment
+   * @param active the writer of the newest segment
    */
   LogWriter(
       Disk disk,
@@ -46,15 +46,17 @@ final class LogWriter {
     this.syncedIndex = lastIndex;
   }
 
-  /** Index of the newest record that is on disk. */
+  /** Returns the index of the newest record that has been synced to disk. */
   long syncedIndex() {
     return syncedIndex;
   }
 
   /**
-   * Writes records with as few forces as that takes, and completes each when it is on disk.
+   * Writes a batch of records with as few fsyncs as possible, and completes each record's future
+   * when the record is on disk.
    *
-   * @throws IOException if the disk fails; what was not completed then may or may not be on disk
+   * @throws IOException if the disk fails; records whose futures were not completed may or may not
+   *     be on disk
    */
   void write(List<Entry> batch) throws IOException {
     int bytes = 0;
@@ -88,7 +90,9 @@ final class LogWriter {
     unsynced.clear();
   }
 
-  /** Begins a segment; the one before it is sealed only when the new one is on disk. */
+  /**
+   * Starts a new segment. The previous segment is sealed only after the new segment exists on disk.
+   */
   private void roll() throws IOException {
     SegmentWriter full = active;
     active = SegmentWriter.create(disk, lastIndex + 1, options);
@@ -98,7 +102,10 @@ final class LogWriter {
     full.close(Frame.Kind.SEALED, lastIndex, lastTerm);
   }
 
-  /** Deletes the segments that have no record behind the given index. */
+  /**
+   * Deletes the segments whose records all have an index of at most {@code index}. The newest
+   * segment is always kept.
+   */
   void dropThrough(long index) throws IOException {
     synchronized (segments) {
       SortedSet<Long> needless = new TreeSet<>(segments.headSet(index + 2));
@@ -112,7 +119,7 @@ final class LogWriter {
     }
   }
 
-  /** Marks the end of the log and closes it. */
+  /** Writes the end marker, closes the log, and records the clean shutdown. */
   void close() throws IOException {
     active.close(Frame.Kind.CLOSED, lastIndex, lastTerm);
     if (lastIndex > 0) {
@@ -120,7 +127,7 @@ final class LogWriter {
     }
   }
 
-  /** Closes the log as it is. */
+  /** Closes the log without writing an end marker. */
   void abandon() throws IOException {
     active.close();
   }

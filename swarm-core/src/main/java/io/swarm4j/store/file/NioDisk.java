@@ -14,7 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory of the real file system. */
+/** The {@link Disk} implementation for a directory of the real file system. */
 final class NioDisk implements Disk {
   private final Path directory;
 
@@ -22,7 +22,10 @@ final class NioDisk implements Disk {
     this.directory = directory;
   }
 
-  /** The directory, made for its owner only if it is not there: a log may hold secrets. */
+  /**
+   * Opens a directory. If it does not exist, it is created with access for its owner only, because
+   * a log may contain secrets.
+   */
   static NioDisk at(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       Path existing = directory.toAbsolutePath();
@@ -98,7 +101,7 @@ final class NioDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    if (isPosix(directory)) { // Windows cannot open directories, and needs no sync of them
+    if (isPosix(directory)) { // Windows cannot open directories, and does not need to sync them.
       try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
         channel.force(true);
       }
@@ -149,7 +152,9 @@ final class NioDisk implements Disk {
     public void force(boolean metadata) throws IOException {
       channel.force(metadata);
       Path lock = directory.resolve(DirectoryLock.LOCK);
-      if (!Files.exists(lock)) { // with all else: the system continues to write, to nowhere
+      // A missing lock file means that the directory was deleted. The operating system would keep
+      // accepting writes to the deleted files.
+      if (!Files.exists(lock)) {
         throw new NoSuchFileException(
             directory.toString(), null, "its files were deleted while they were in use");
       }

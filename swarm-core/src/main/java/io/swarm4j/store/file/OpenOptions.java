@@ -3,12 +3,15 @@ package io.swarm4j.store.file;
 import io.swarm4j.model.SwarmException;
 import java.util.Locale;
 
-/** How a {@link LogFile} is opened; immutable, each setter returns a copy. */
+/**
+ * Options for opening a {@link LogFile}. Instances are immutable, and each setter returns a
+ * modified copy.
+ */
 public final class OpenOptions {
-  /** Size from which a new segment is begun unless set, in bytes. */
+  /** The default size at which a new segment is started, in bytes. */
   public static final int DEFAULT_SEGMENT_BYTES = 16 << 20;
 
-  /** How far segments are filled with zeros ahead of the records unless set, in bytes. */
+  /** The default number of bytes that are preallocated ahead of a segment's records. */
   public static final int DEFAULT_PREALLOCATED_BYTES = 1 << 20;
 
   private static final int MIN_SEGMENT_BYTES = 256;
@@ -26,23 +29,30 @@ public final class OpenOptions {
     this.preallocatedBytes = preallocatedBytes;
   }
 
-  /** Refuses damaged data, with segments of 16 MiB. */
+  /**
+   * Returns the default options, which reject a damaged log, use segments of 16 MiB, and
+   * preallocate 1 MiB.
+   */
   public static OpenOptions defaults() {
     return DEFAULTS;
   }
 
   /**
-   * Whether a damaged log is cut off before the damage instead of being refused. All records from
-   * the damage on are lost to the log; the files they are in are kept under names that end in
-   * {@code .damaged}.
+   * Sets whether a damaged log is truncated before the damage instead of being rejected. The
+   * default is false.
+   *
+   * <p>Salvaging removes all records from the damage onwards from the log. The files that contain
+   * them are kept under names that end in {@code .damaged}.
    */
   public OpenOptions salvage(boolean cutOff) {
     return new OpenOptions(cutOff, segmentBytes, preallocatedBytes);
   }
 
   /**
-   * Size from which a new segment is begun, in bytes: the unit in which space is given back after a
-   * snapshot.
+   * Sets the size at which a new segment is started, in bytes. After a snapshot, disk space is
+   * reclaimed in whole segments. The default is 16 MiB.
+   *
+   * @throws SwarmException if the size is less than 256 bytes or more than 1 GiB
    */
   public OpenOptions segmentBytes(int bytes) {
     if (bytes < MIN_SEGMENT_BYTES || bytes > MAX_SEGMENT_BYTES) {
@@ -58,8 +68,11 @@ public final class OpenOptions {
   }
 
   /**
-   * How far a segment is filled with zeros ahead of its records, in bytes: writing where the file
-   * system need not find room first is faster. 0 fills nothing.
+   * Sets how many bytes of a segment are filled with zeros ahead of its records. Writes are faster
+   * if the file system does not have to allocate space first. The default is 1 MiB, and 0 disables
+   * preallocation.
+   *
+   * @throws SwarmException if the number is negative
    */
   public OpenOptions preallocatedBytes(int bytes) {
     if (bytes < 0) {

@@ -4,15 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found when a log was opened.
+ * A report of a log's condition when it was opened.
  *
- * @param snapshotIndex index of the snapshot that was read, 0 if there was none
- * @param lastIndex index of the last record, or of the snapshot if none follows it
- * @param lastTerm its term, 0 if there is no record at all
- * @param tornTail what an interrupted write had left behind the last record, and was cut off; null
- *     if nothing
- * @param movedAside paths of damaged files that were kept under these names; empty unless salvage
- *     was asked for
+ * @param snapshotIndex the index of the snapshot that was read, or 0 if there was none
+ * @param lastIndex the index of the last record, or of the snapshot if no record follows it
+ * @param lastTerm the term at {@code lastIndex}, or 0 if the log is empty
+ * @param tornTail the remains of an interrupted write that were truncated, or null if there were
+ *     none
+ * @param movedAside the paths under which damaged files were kept; empty unless the salvage option
+ *     was on
  */
 public record Opened(
     long snapshotIndex,
@@ -26,10 +26,10 @@ public record Opened(
   }
 
   /**
-   * The beginning of something that was never acknowledged.
+   * The location of an interrupted write that was never acknowledged and has been truncated.
    *
-   * @param file the segment's path
-   * @param offset where it began, in bytes
+   * @param file the path of the segment
+   * @param offset the position at which the write started, in bytes
    */
   public record TornTail(String file, long offset) {}
 }

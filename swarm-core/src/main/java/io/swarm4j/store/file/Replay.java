@@ -4,21 +4,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Takes in what a log holds while it is opened: a snapshot, if there is one, then the records. */
+/**
+ * Receives the contents of a log while it is being opened. The snapshot, if there is one, comes
+ * first, followed by the later records.
+ */
 public interface Replay {
 
   /**
-   * The state after the record with the given index. What is read from the stream is checked: it
-   * throws {@link io.swarm4j.store.CorruptDataException} before it hands out a damaged byte.
+   * Receives the snapshot of the state after the record with the given index. The stream verifies
+   * checksums, and throws {@link io.swarm4j.store.CorruptDataException} instead of returning
+   * damaged bytes.
    *
-   * @throws IOException if the stream throws it
+   * @throws IOException if reading the stream fails
    */
   void snapshot(long index, long term, InputStream state) throws IOException;
 
   /**
-   * The next record; indexes rise by one.
+   * Receives the next record. Indexes are consecutive.
    *
-   * @param payload valid during the call only
+   * @param payload the content of the record, which is valid only during this call
    */
   void record(long index, long term, ByteBuffer payload);
 }

@@ -6,14 +6,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through a segment from its first record on, and judges what lies behind the last.
+ * Reads the records of a segment in order, and determines whether unreadable data at its end is an
+ * interrupted write or damage.
  *
- * <p>A power failure leaves of the writes since the last force some sectors and not others. So a
- * record that can not be read was either interrupted, or damaged later, and frames behind it tell
- * which: each says up to which record all were on disk when it was written. If one of them was
- * written when the unreadable record was on disk, that is damage. If none was, all belong to the
- * same interrupted write, which was never acknowledged; then the unreadable record must show a
- * sector that was not written, that is, zeros.
+ * <p>After a power failure, only some of the sectors written since the last fsync may be on disk.
+ * The frames that follow an unreadable record distinguish the two cases, because each frame states
+ * which records had been synced when it was written. If a later frame shows that the unreadable
+ * record had been synced, the record is damaged. Otherwise, all those frames belong to one
+ * interrupted write that was never acknowledged. In that case, the unreadable range must contain an
+ * unwritten sector, which reads as zeros.
  */
 final class SegmentReader {
   private static final int SECTOR = 512;
@@ -32,9 +33,9 @@ final class SegmentReader {
   }
 
   /**
-   * Opens a segment.
+   * Loads the segment that starts at the given index into memory.
    *
-   * @throws DamageException if its header is damaged
+   * @throws DamageException if the segment's header is damaged
    */
   static SegmentReader open(Disk disk, long firstIndex) throws IOException {
     String name = FileNames.segment(firstIndex);
@@ -57,9 +58,9 @@ final class SegmentReader {
   }
 
   /**
-   * The next record, or null behind the last one that can be read.
+   * Returns the next record, or null if no further record can be read.
    *
-   * @throws DamageException if there is a record, but not the one that should follow
+   * @throws DamageException if the next record does not have the expected index
    */
   @Nullable Frame readRecord() {
     Frame frame = Frame.read(bytes, position, firstIndex);
@@ -74,7 +75,7 @@ final class SegmentReader {
     return frame;
   }
 
-  /** The payload of a record, in place. */
+  /** Returns the payload of a record without copying it. */
   ByteBuffer payload(Frame record) {
     return bytes.slice(record.payloadAt(), record.length());
   }
@@ -83,20 +84,20 @@ final class SegmentReader {
     return file;
   }
 
-  /** Where the last record that was read ends. */
+  /** Returns the offset just after the last record that was read. */
   int position() {
     return position;
   }
 
-  /** Index of the record after the last one that was read. */
+  /** Returns the index that the next record must have. */
   long nextIndex() {
     return next;
   }
 
   /**
-   * What lies behind the last record of the newest segment.
+   * Classifies the data after the last readable record. This applies only to the newest segment.
    *
-   * @throws DamageException if that is damage and no interrupted write
+   * @throws DamageException if the data is damage rather than an interrupted write
    */
   Tail judgeTail() {
     Frame mark = Frame.read(bytes, position, firstIndex);
@@ -115,10 +116,11 @@ final class SegmentReader {
   }
 
   /**
-   * Refuses damage.
+   * Throws {@link DamageException} unless an interrupted write explains the data that starts at
+   * {@code from}.
    *
-   * @param isOld whether a mark that the write should have replaced shows that a sector of it did
-   *     not reach the disk
+   * @param isOld whether an end marker that the write should have overwritten is still present,
+   *     which proves that a sector of the write did not reach the disk
    */
   private void requireInterruptedWrite(int from, boolean isOld) {
     boolean explained = isOld;
@@ -150,7 +152,10 @@ final class SegmentReader {
     }
   }
 
-  /** Whether a sector between two offsets is zero, where the last one was written for sure. */
+  /**
+   * Returns whether a disk sector between the two offsets contains only zeros. The sector that
+   * contains {@code to} is skipped, because it is known to have been written.
+   */
   private boolean hasUnwrittenSector(int from, int to) {
     int start = from;
     for (int end = start - start % SECTOR + SECTOR; end <= to; end += SECTOR) {
@@ -185,15 +190,15 @@ final class SegmentReader {
     return new DamageException(file, position, found);
   }
 
-  /** What lies behind the last record. */
+  /** The kinds of data that can follow the last record of a segment. */
   enum Tail {
-    /** Nothing; the log was not closed. */
+    /** Only zeros follow, so the log was not closed cleanly. */
     ZEROS,
 
-    /** The mark of a closed log. */
+    /** The end marker of a cleanly closed log follows. */
     CLOSED,
 
-    /** The beginning of an interrupted write. */
+    /** The remains of an interrupted write follow. */
     TORN
   }
 }

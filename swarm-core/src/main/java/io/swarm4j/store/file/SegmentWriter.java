@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes frames to the end of the newest segment.
+ * Appends frames to the newest segment.
  *
- * <p>It keeps the file filled with zeros some way ahead, so that forcing a record to disk need not
- * change the file's size. For use by one thread.
+ * <p>The file is filled with zeros ahead of the write position, so that syncing a record usually
+ * does not have to change the file's size. This class is not thread-safe.
  */
 final class SegmentWriter implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
@@ -32,7 +32,9 @@ final class SegmentWriter implements AutoCloseable {
     this.options = options;
   }
 
-  /** Makes a segment; when this returns, it is on disk under its name. */
+  /**
+   * Creates a segment. When this method returns, the segment exists durably under its final name.
+   */
   static SegmentWriter create(Disk disk, long firstIndex, OpenOptions options) throws IOException {
     String name = FileNames.segment(firstIndex);
     String unfinished = name + FileNames.UNFINISHED;
@@ -53,11 +55,12 @@ final class SegmentWriter implements AutoCloseable {
   }
 
   /**
-   * Continues a segment after its last record. When this returns, all records are on disk, and
-   * nothing but zeros lies behind them.
+   * Reopens a segment for appending. When this method returns, all existing records are synced to
+   * disk.
    *
-   * @param end where the last record ends
-   * @param cut whether something else than zeros lies there
+   * @param end the offset just after the last record
+   * @param cut whether the file must be truncated at {@code end} to remove an interrupted write or
+   *     damage
    */
   static SegmentWriter resume(Disk disk, long firstIndex, int end, boolean cut, OpenOptions options)
       throws IOException {
@@ -76,18 +79,21 @@ final class SegmentWriter implements AutoCloseable {
     }
   }
 
-  /** Whether a payload of this length still has its place here. */
+  /**
+   * Returns whether a payload of the given length fits in this segment. An empty segment accepts
+   * any payload.
+   */
   boolean hasRoomFor(int length) {
     boolean empty = end == FileHeader.BYTES;
     return empty || (long) end + Frame.size(length) <= options.segmentBytes();
   }
 
-  /** Adds a record; it may stay in the buffer until {@link #force}. */
+  /** Appends a record, which may remain buffered until {@link #force} is called. */
   void addRecord(long index, long term, int unsynced, byte[] payload) throws IOException {
     add(Frame.Kind.RECORD, index, term, unsynced, payload);
   }
 
-  /** Puts what was added on disk. */
+  /** Writes the buffered frames and syncs them to disk. */
   void force() throws IOException {
     flush();
     if (end > filled) {
@@ -97,7 +103,7 @@ final class SegmentWriter implements AutoCloseable {
     file.force(false);
   }
 
-  /** Adds a mark behind the last record, which must be on disk already, and closes the file. */
+  /** Appends an end marker, syncs it, and closes the file. All records must already be on disk. */
   void close(Frame.Kind mark, long lastIndex, long lastTerm) throws IOException {
     try (file) {
       add(mark, lastIndex, lastTerm, 0, NOTHING);
@@ -106,7 +112,7 @@ final class SegmentWriter implements AutoCloseable {
     }
   }
 
-  /** Closes the file as it is. */
+  /** Closes the file without flushing or writing an end marker. */
   @Override
   public void close() throws IOException {
     file.close();
@@ -141,7 +147,7 @@ final class SegmentWriter implements AutoCloseable {
     buffer.clear();
   }
 
-  /** Fills the file with zeros from {@code filled} on. */
+  /** Preallocates space by writing zeros from the offset {@code filled} onwards. */
   private void fillAhead() throws IOException {
     int room = Math.max(0, options.segmentBytes() - filled);
     int target = filled + Math.min(options.preallocatedBytes(), room);

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Reads the body of a snapshot; hands out a block only after its checksum was compared. */
+/**
+ * Reads the body of a snapshot. The bytes of each block are returned only after the block's
+ * checksum has been verified.
+ */
 final class SnapshotInput extends InputStream {
   private final String name;
   private final Disk.DiskFile file;
@@ -16,9 +19,9 @@ final class SnapshotInput extends InputStream {
   private boolean ended;
 
   /**
-   * Reads from behind the header.
+   * Creates a stream that starts reading after the file header.
    *
-   * @param name how messages call the file
+   * @param name the name of the file, for error messages
    */
   SnapshotInput(String name, Disk.DiskFile file) {
     this.name = name;
@@ -44,7 +47,7 @@ final class SnapshotInput extends InputStream {
     return count;
   }
 
-  /** Reads and checks all that is left. */
+  /** Reads and verifies the rest of the snapshot, discarding the data. */
   void drain() throws IOException {
     while (!isAtEnd()) {
       at = end;

@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Writes the body of a snapshot: blocks of a length, a checksum of place, length and content, and
- * the content; a block of length zero ends it.
+ * Writes the body of a snapshot as a sequence of blocks. Each block consists of a length, a
+ * checksum and the content. The checksum covers the block's file position, length and content. A
+ * block of length zero marks the end.
  */
 final class SnapshotOutput extends OutputStream {
   static final int BLOCK_BYTES = 64 << 10;
@@ -42,7 +43,7 @@ final class SnapshotOutput extends OutputStream {
     }
   }
 
-  /** Writes what is left and the end. */
+  /** Writes the buffered data, followed by the empty block that marks the end. */
   void finish() throws IOException {
     if (block.position() > BLOCK_HEADER) {
       writeBlock();
@@ -61,7 +62,10 @@ final class SnapshotOutput extends OutputStream {
     block.clear().position(BLOCK_HEADER);
   }
 
-  /** The checksum of a block that has its content behind a header in an array. */
+  /**
+   * Returns the checksum of a block. In the array {@code block}, the content starts after the block
+   * header.
+   */
   static int checksum(long position, byte[] block, int length) {
     CRC32C crc = new CRC32C();
     crc.update(ByteBuffer.allocate(12).putLong(position).putInt(length).flip());

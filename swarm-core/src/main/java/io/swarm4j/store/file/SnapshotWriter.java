@@ -3,14 +3,15 @@ package io.swarm4j.store.file;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Writes a state into a snapshot. */
+/** A callback that serializes the state into a snapshot. */
 @FunctionalInterface
 public interface SnapshotWriter {
 
   /**
-   * Writes the whole state; need not buffer, nor close the stream.
+   * Writes the whole state to the stream. The implementation does not need to buffer or close the
+   * stream.
    *
-   * @throws IOException if the stream throws it
+   * @throws IOException if writing to the stream fails
    */
   void write(OutputStream state) throws IOException;
 }

@@ -8,7 +8,10 @@ final class Snapshots {
 
   private Snapshots() {}
 
-  /** Writes a snapshot; when this returns, it was read again and is on disk under its name. */
+  /**
+   * Writes a snapshot and verifies it by reading it back. When this method returns, the snapshot
+   * exists durably under its final name.
+   */
   static void write(Disk disk, long index, long term, SnapshotWriter writer) throws IOException {
     String name = FileNames.snapshot(index);
     String unfinished = name + FileNames.UNFINISHED;
@@ -25,18 +28,19 @@ final class Snapshots {
   }
 
   /**
-   * Reads a snapshot to its end.
+   * Verifies the checksums of a whole snapshot.
    *
-   * @throws DamageException if any of it is damaged
+   * @throws DamageException if any part of the snapshot is damaged
    */
   static void verify(Disk disk, long index) throws IOException {
     read(disk, FileNames.snapshot(index), index, (at, term, state) -> state.drain());
   }
 
   /**
-   * Hands a snapshot over; returns its term.
+   * Passes a snapshot to {@code replay}, and returns the snapshot's term.
    *
-   * @throws DamageException if any of it is damaged, possibly after parts were handed over
+   * @throws DamageException if any part of the snapshot is damaged, possibly after earlier parts
+   *     were delivered
    */
   static long replay(Disk disk, long index, Replay replay) throws IOException {
     return read(
@@ -60,7 +64,7 @@ final class Snapshots {
     }
   }
 
-  /** Takes in the body of a snapshot. */
+  /** A callback that consumes the body of a snapshot. */
   private interface Reader {
     void read(long index, long term, SnapshotInput state) throws IOException;
   }

@@ -2,7 +2,10 @@ package io.swarm4j.store.file;
 
 import io.swarm4j.model.UnavailableException;
 
-/** The disk can not be used: full, broken, not accessible, or in use by someone else. */
+/**
+ * Thrown when storage cannot be used, because the disk is full, faulty or inaccessible, or the
+ * directory is already in use.
+ */
 public class StorageException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 

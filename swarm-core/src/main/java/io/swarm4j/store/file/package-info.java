@@ -1,7 +1,10 @@
 /**
- * A log and its snapshots in a directory: what is acknowledged survives a power failure.
+ * A write-ahead log with snapshots in a local directory. Acknowledged writes survive a power
+ * failure. Start with {@link io.swarm4j.store.file.DurableLog}, which builds on {@link
+ * io.swarm4j.store.file.LogFile}.
  *
- * <p>Programs do not need this package: {@code Swarm.Builder.dataDirectory} sets it up.
+ * <p>Applications do not need this package, because {@code Swarm.Builder.dataDirectory} sets up the
+ * log.
  */
 @Internal
 @NullMarked

@@ -14,48 +14,61 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps that led to a state, bounded in time and bytes. Immutable; the next one shares all but
- * its end with it.
+ * The history of commits that led to a state, limited by age and size. Each commit is stored as a
+ * {@link Step} that can undo it. Instances are immutable, and each new version shares all but its
+ * newest part with the previous version.
  *
- * <p>The newest steps wait as they came, which costs next to nothing but holds on to the objects as
- * they were. Many at a time are then turned into bytes. Full batches wait, too, as far as the size
- * allows, so that another thread can {@link #packBatches pack} them when a burst of changes is
- * over.
+ * <p>The newest commits are kept as plain changes, which is cheap but keeps the old objects in
+ * memory. They are later packed into bytes in batches. Full batches also stay unpacked as far as
+ * the size limit allows, so that another thread can {@linkplain #packBatches pack} them after a
+ * burst of changes.
  */
 public final class Chronicle {
   private static final Logger LOG = LoggerFactory.getLogger(Chronicle.class);
 
-  /** Before anything has happened. */
+  /** The empty history. */
   public static final Chronicle EMPTY =
       new Chronicle(List.of(), List.of(), null, Long.MAX_VALUE, Instant.MAX);
 
-  /** Changes of tasks that make a full batch. */
+  /** Weight at which a batch is full, measured in task changes. */
   private static final int FULL = 4096;
 
-  /** That many are turned into bytes together, however little the history may hold. */
+  /** Minimum weight at which a batch counts as full, however small the history's size limit is. */
   private static final int LEAST = 64;
 
-  /** Bytes of the whole history for each change that may wait: a sixteenth of it then does. */
+  /**
+   * Bytes of the history's size limit per change in the open batch. This limits the open batch to a
+   * sixteenth of the history.
+   */
   private static final int SIZE_PER_CHANGE = 512;
 
-  /** About as many bytes as a change of a task takes once it is packed. */
+  /** Approximate size of one packed task change, in bytes. */
   static final int BYTES_PER_CHANGE = 32;
 
-  /** The part of the history's size that full batches may take while they wait. */
+  /**
+   * Divisor of the history's size limit that gives the space for full batches that are waiting to
+   * be packed.
+   */
   private static final int SIZE_PARTS = 3;
 
-  /** Changes that wait in full batches, at most: the feed of changes holds on to more anyway. */
+  /**
+   * Maximum number of changes in full batches that are waiting to be packed. The change feed keeps
+   * more changes than this in memory anyway.
+   */
   private static final int MAX_IN_BATCHES = 80_000;
 
-  /** How long they wait at most: until then, their size is only a guess. */
+  /**
+   * Time after which the next commit packs a full batch. Until a batch is packed, its size is only
+   * an estimate.
+   */
   private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
 
-  /** The part of the history's time that steps may wait. */
+  /** Divisor of the history's age limit that gives the maximum time span of the open batch. */
   private static final int TIME_PARTS = 16;
 
-  private final List<PackedSteps> packed; // the oldest first
-  private final List<FullBatch> batches; // after them
-  private final @Nullable Recent recent; // after that
+  private final List<PackedSteps> packed; // The packed commits, oldest first.
+  private final List<FullBatch> batches; // The full batches that follow the packed commits.
+  private final @Nullable Recent recent; // The open batch, with the newest commits.
   private final long since;
   private final Instant sinceTime;
 
@@ -73,10 +86,11 @@ public final class Chronicle {
   }
 
   /**
-   * The chronicle with another step.
+   * Returns a history with one more commit appended. When batches are packed, commits that exceed
+   * the limits are dropped.
    *
-   * @param age how long steps are kept
-   * @param size how many bytes they may take
+   * @param age how long commits are retained
+   * @param size the maximum size of the history, in bytes
    */
   public Chronicle and(
       long revision, Instant at, List<Authored> authors, Noted noted, Duration age, long size) {
@@ -123,7 +137,10 @@ public final class Chronicle {
     return Math.min(MAX_IN_BATCHES, size / SIZE_PARTS / BYTES_PER_CHANGE);
   }
 
-  /** How many of the oldest batches have to go for the others to weigh no more than that. */
+  /**
+   * Returns how many of the oldest batches must be removed so that the total weight of the rest is
+   * at most {@code weight}.
+   */
   private static int countBeyond(List<FullBatch> all, long weight) {
     int count = all.size();
     for (long left = weight; count > 0 && all.get(count - 1).weight() <= left; ) {
@@ -146,20 +163,23 @@ public final class Chronicle {
     return all;
   }
 
-  /** Whether {@link #packBatches} has anything to do. */
+  /** Returns whether there is a full batch that {@link #packBatches} has not packed yet. */
   public boolean hasBatchToPack() {
     return !batches.isEmpty() && !batches.get(batches.size() - 1).isPacked();
   }
 
-  /** Does the work that later steps would have to do. Any thread. */
+  /**
+   * Packs all full batches now, so that later commits do not have to. May be called on any thread.
+   */
   public void packBatches() {
     batches.forEach(FullBatch::pack);
   }
 
   /**
-   * The part of that work which the very next steps would have to do; null if there is none.
+   * Returns a task that packs the batches that the next few commits would otherwise have to pack,
+   * or null if there are none.
    *
-   * @param size how many bytes the history may take
+   * @param size the maximum size of the history, in bytes
    */
   public @Nullable Runnable urgentWork(long size) {
     List<FullBatch> oldest = batches.subList(0, countBeyond(batches, roomForBatches(size) * 3 / 4));
@@ -187,17 +207,22 @@ public final class Chronicle {
         last.at());
   }
 
-  /** The first revision of which the state can be told; {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * Returns the earliest revision whose state can be reconstructed, or {@link Long#MAX_VALUE} if
+   * the history is empty.
+   */
   public long since() {
     return since;
   }
 
-  /** When that was; {@link Instant#MAX} if there is none. */
+  /**
+   * Returns the time at which the history begins, or {@link Instant#MAX} if the history is empty.
+   */
   public Instant sinceTime() {
     return sinceTime;
   }
 
-  /** About as many bytes as {@link #parts} has. */
+  /** Returns the approximate size in bytes of the result of {@link #parts}. */
   public long bytes() {
     long sum = 0;
     for (PackedSteps some : packed) {
@@ -209,7 +234,10 @@ public final class Chronicle {
     return sum;
   }
 
-  /** The whole of it for a snapshot: where it begins, and all steps. Empty if there are none. */
+  /**
+   * Encodes the history for a snapshot. The first part says where the history begins, and the
+   * remaining parts hold the commits. The result is empty if the history is empty.
+   */
   public Iterable<byte[]> parts() {
     if (since == Long.MAX_VALUE) {
       return List.of();
@@ -234,7 +262,7 @@ public final class Chronicle {
     return () -> all.stream().map(Chunk::encode).iterator();
   }
 
-  /** What {@link #parts} has given. */
+  /** Restores a history from the result of {@link #parts}. */
   public static Chronicle of(List<byte[]> parts) {
     if (parts.isEmpty()) {
       return EMPTY;
@@ -245,7 +273,7 @@ public final class Chronicle {
     return new Chronicle(packed, List.of(), null, begin.revision(), begin.at());
   }
 
-  /** All steps, the newest first. */
+  /** Returns an iterator over all commits of the history, newest first. */
   public Iterator<Step> newestFirst() {
     List<PackedSteps> all = allPacked();
     return new Iterator<>() {

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Some steps in a row, in bytes.
+ * The encoded form of a run of consecutive commits in the change history.
  *
- * @param revision the revision that the last of them led to
- * @param at when the last of them was made
- * @param steps {@link Steps}; empty for none
+ * @param revision the revision that the last commit produced
+ * @param at the time of the last commit
+ * @param steps the encoded {@link Steps}, or an empty array for the chunk that marks the beginning
+ *     of the history
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed or compared
+@SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared.
 public record Chunk(long revision, Instant at, byte[] steps) {
   private static final RecordCodec CODEC = RecordCodec.create();
 
@@ -30,9 +31,9 @@ public record Chunk(long revision, Instant at, byte[] steps) {
   }
 
   /**
-   * The steps, the oldest first; at least one.
+   * Decodes the commits of this chunk, oldest first. The result is never empty.
    *
-   * @throws CorruptDataException if the bytes hold something else
+   * @throws CorruptDataException if the bytes cannot be decoded or contain no commit
    */
   List<Step> read() {
     try {

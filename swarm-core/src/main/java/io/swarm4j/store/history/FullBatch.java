@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sealed batch of history entries, compressed lazily by the first thread that needs it.
- * Thread-safe.
+ * A closed batch of commits in the change history, which the first thread that needs it packs into
+ * bytes. This class is thread-safe.
  */
 final class FullBatch {
   private final int weight;
@@ -20,12 +20,12 @@ final class FullBatch {
     this.waiting = steps;
   }
 
-  /** When the last of them was made. */
+  /** Returns the time of the last commit in this batch. */
   Instant at() {
     return at;
   }
 
-  /** The room that they take, in changes of tasks. */
+  /** Returns the estimated size of this batch, measured in task changes. */
   int weight() {
     return weight;
   }

@@ -22,19 +22,23 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the values of variables, job parameters, options of volume and log drivers, and registry
- * logins out of the stored history: they are or may be passwords, which shall not outlive the
- * service. What remains says in which version of the spec a value was another one.
+ * Removes sensitive values from service specs before they enter the stored history. These are the
+ * values of environment variables, job parameters, options of volume and log drivers, and registry
+ * logins. They may be passwords, which must not outlive the service. The placeholders that replace
+ * them still show in which spec version a value changed.
  */
 final class HiddenValues {
-  /** In place of a value that is the same in the next version of the spec. */
+  /** The placeholder for a value that is unchanged in the next version of the spec. */
   private static final String SAME = "(as in the next version)";
 
   private static final Payload SAME_LOGIN = Payload.of(SAME);
 
   private HiddenValues() {}
 
-  /** A service whose specs have no such values. */
+  /**
+   * Returns a copy of the service with placeholders for the sensitive values in all its spec
+   * versions and job runs.
+   */
   static Service hide(Service service) {
     List<SpecRevision> specs = newestFirst(service.history());
     specs.add(0, new SpecRevision(service.specVersion(), service.spec()));
@@ -46,12 +50,18 @@ final class HiddenValues {
     return withSpecs(job == null ? service : service.withJob(withoutParameters(job)), hidden);
   }
 
-  /** A node without the specs that it declares, which have such values, too. */
+  /**
+   * Returns a copy of the node without the service specs that it declares, because those can
+   * contain sensitive values.
+   */
   static Node hide(Node node) {
     return node.withDescription(node.description().withDeclared(List.of()));
   }
 
-  /** Specs that a service is about to drop, without values that no later spec has. */
+  /**
+   * Replaces the sensitive values with placeholders in spec versions that the service {@code of} is
+   * about to drop.
+   */
   static List<SpecRevision> hide(List<SpecRevision> dropped, Service of) {
     if (dropped.isEmpty()) {
       return dropped;
@@ -78,14 +88,20 @@ final class HiddenValues {
     return with(revision, values, login);
   }
 
-  /** A service whose equal values are equal again. */
+  /**
+   * Returns a copy of the service in which each "unchanged" placeholder is replaced by the value
+   * from the next spec version, so that unchanged values compare as equal again.
+   */
   static Service reveal(Service service) {
     List<SpecRevision> specs = newestFirst(service.history());
     specs.add(0, new SpecRevision(service.specVersion(), service.spec()));
     return withSpecs(service, reveal(specs));
   }
 
-  /** Specs, the newest first, whose equal values are equal again. */
+  /**
+   * Replaces each "unchanged" placeholder with the value from the next spec version, so that
+   * unchanged values compare as equal again. The specs must be ordered newest first.
+   */
   static List<SpecRevision> reveal(List<SpecRevision> specs) {
     List<SpecRevision> revealed = new ArrayList<>();
     Map<String, String> laterValues = Map.of();
@@ -118,7 +134,10 @@ final class HiddenValues {
     return sorted;
   }
 
-  /** The variables, parameters and options of a spec, each under a key of its own. */
+  /**
+   * Returns the environment variables, job parameters and driver options of a spec, each under a
+   * unique key.
+   */
   private static Map<String, String> values(ServiceSpec spec) {
     Map<String, String> values = new HashMap<>();
     ServiceSpec unused =

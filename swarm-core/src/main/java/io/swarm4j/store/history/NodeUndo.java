@@ -12,9 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node came or went out of reach, or its settings or role changed.
+ * Holds the previous values needed to undo a change of a node's status, spec, role or drain.
  *
- * @param spec null if it was the same
+ * @param spec the previous spec, or null if the spec did not change
  */
 record NodeUndo(
     NodeId id,

@@ -6,25 +6,28 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * What a chronicle holds on to of a commit, until it is packed.
+ * The changes of one commit that the history retains until they are packed.
  *
- * @param changes all that are {@link Undo#isOfNote of note}, and perhaps other ones of tasks; empty
- *     if none is of note
- * @param weight the room that they take, in changes of tasks
+ * @param changes all changes that are {@linkplain Undo#isOfNote relevant to the history}, and
+ *     possibly other task changes; empty if no change is relevant
+ * @param weight the estimated size of the changes, measured in task changes
  */
 public record Noted(List<Change> changes, int weight) {
   private static final Noted NOTHING = new Noted(List.of(), 0);
 
-  /** As many changes of tasks take the room of one of a service or node. */
+  /** Minimum weight of a change of a service, node or volume, measured in task changes. */
   private static final int WEIGHT_OF_OTHERS = 16;
 
-  /** The same for a task that was deleted, of which more is kept. */
+  /**
+   * Weight of a task deletion, measured in task changes. A deletion needs more undo data than an
+   * update.
+   */
   private static final int WEIGHT_OF_DELETED = 3;
 
   /**
-   * Of any changes.
+   * Selects and weighs the changes of a commit that are relevant to the history.
    *
-   * @param payload the bytes of texts and contents that a change brings
+   * @param payload returns the bytes of text and content that a change retains
    */
   public static Noted of(List<Change> all, ToLongFunction<Change> payload) {
     List<Change> ofNote = all.stream().filter(Undo::isOfNote).toList();
@@ -39,8 +42,8 @@ public record Noted(List<Change> changes, int weight) {
   }
 
   /**
-   * Of changes of tasks alone, as large commits have them, without a look at each: most are like
-   * the last.
+   * Weighs a commit that changes only tasks, as large commits usually do. To avoid examining every
+   * change, this keeps all of them and assumes that they weigh as much as the last change.
    */
   public static Noted ofTasks(List<Change> all) {
     return all.stream().anyMatch(Undo::isOfNote)

@@ -6,7 +6,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.Change;
 
-/** How the change of a service, node or volume is taken back. */
+/** Holds the data needed to undo the change of a service, node or volume. */
 sealed interface ObjectUndo extends Undo
     permits ObjectUndo.Created, ObjectUndo.Deleted, ServiceUndo, NodeUndo {
 
@@ -25,7 +25,7 @@ sealed interface ObjectUndo extends Undo
     return new Deleted(before);
   }
 
-  /** It was new. */
+  /** Undoes the creation of an object by removing the object. */
   record Created(Id id) implements ObjectUndo {
     @Override
     public void takeBack(GoingBack objects) {
@@ -33,7 +33,9 @@ sealed interface ObjectUndo extends Undo
     }
   }
 
-  /** It was deleted, or a volume was changed; this is what it was. */
+  /**
+   * Undoes the deletion of an object, or the update of a volume, by restoring the previous object.
+   */
   record Deleted(StoreObject object) implements ObjectUndo {
     @Override
     public void takeBack(GoingBack objects) {

@@ -4,12 +4,12 @@ import io.swarm4j.model.Id;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
-/** A growing array of numbers, ids and times. */
+/** A growable byte buffer of fixed-width numbers, ids and timestamps. */
 final class Packed {
-  /** Bytes of an id. */
+  /** The encoded size of an id, in bytes. */
   static final int ID = 2 * Long.BYTES;
 
-  /** Bytes of a time. */
+  /** The encoded size of a timestamp, in bytes. */
   static final int TIME = Long.BYTES + Integer.BYTES;
 
   private static final int FIRST_CAPACITY = 64;
@@ -67,7 +67,7 @@ final class Packed {
     return all;
   }
 
-  /** Reads what {@link #add(Instant)} has written. */
+  /** Reads a timestamp that {@link #add(Instant)} has written. */
   static Instant time(ByteBuffer in) {
     return Instant.ofEpochSecond(in.getLong(), in.getInt());
   }

@@ -6,17 +6,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some steps in a row. Where all of them concern tasks, they become bytes only when a snapshot asks
- * for them: what tasks went through is small without that.
+ * A packed run of consecutive commits in the change history. If the commits concern only tasks,
+ * they are already compact, so they are encoded as a {@link Chunk} only when a snapshot needs them.
  */
 final class PackedSteps {
-  /** With more kinds of changes, their texts take room that {@link Steps#bytes} does not count. */
+  /**
+   * Maximum number of task groups that are kept without encoding. With more groups, their strings
+   * would use significant memory that {@link Steps#bytes} does not count.
+   */
   private static final int FEW_KINDS = 64;
 
   private final long revision;
   private final Instant at;
   private final int bytes;
-  private volatile @Nullable Steps steps; // null once they are stored
+  private volatile @Nullable Steps steps; // Null once the steps have been encoded.
   private volatile @Nullable Chunk stored;
 
   private PackedSteps(
@@ -38,22 +41,22 @@ final class PackedSteps {
     return new PackedSteps(stored.revision(), stored.at(), stored.steps().length, null, stored);
   }
 
-  /** The revision that the last of them led to. */
+  /** Returns the revision that the last commit produced. */
   long revision() {
     return revision;
   }
 
-  /** When the last of them was made. */
+  /** Returns the time of the last commit. */
   Instant at() {
     return at;
   }
 
-  /** About as many as they take when they are stored. */
+  /** Returns the approximate encoded size of the commits, in bytes. */
   int bytes() {
     return bytes;
   }
 
-  /** The steps, the oldest first; at least one. */
+  /** Returns the commits, oldest first. The result is never empty. */
   List<Step> read() {
     Steps present = steps;
     return present == null ? Objects.requireNonNull(stored).read() : present.each();

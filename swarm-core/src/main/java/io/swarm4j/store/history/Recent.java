@@ -9,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step that is not packed yet, and those before it.
+ * A commit of the change history that is not packed yet, linked to the unpacked commits before it.
  *
- * @param weight of all of them
- * @param first when the first of them was made
+ * @param weight the total weight of this commit and the commits before it
+ * @param first the time of the oldest commit in the chain
  */
 record Recent(
     long revision,

@@ -14,9 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service got another spec, its roll-out went on, or it was removed.
+ * Holds the previous values needed to undo a change of a service, such as a new spec, progress of a
+ * rolling update, or its removal.
  *
- * @param dropped specs that the service no longer kept after the change
+ * @param dropped the spec versions that the change removed from the service's spec history
  */
 record ServiceUndo(
     ServiceId id,

@@ -6,16 +6,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * How one commit is taken back.
+ * One commit in the change history, with the operations that undo it.
  *
- * @param revision the revision that it led to
- * @param at when it was made
- * @param authors who had asked for it; empty for what the engine did by itself
- * @param undos for each object of note that it changed, in any order
+ * @param revision the revision that the commit produced
+ * @param at the time of the commit
+ * @param authors the requesters of the changes; empty if the orchestrator made them automatically
+ * @param undos the operations that restore the changed objects, in no particular order
  */
 public record Step(long revision, Instant at, List<Authored> authors, List<Undo> undos) {
 
-  /** Who had asked for the change of an object; empty if the engine made it by itself. */
+  /**
+   * Returns the name of the user or client that requested this commit's change of an object, or an
+   * empty string if no named requester made the change.
+   */
   public String authorOf(Id id) {
     for (Authored authored : authors) {
       if (authored.objects().contains(id)) {

@@ -12,30 +12,30 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some steps in a row as they are stored: tasks that went through the same stand together, whatever
- * the step, since that takes the fewest bytes and the least time.
+ * The stored form of a run of consecutive commits, called steps. Tasks that went through the same
+ * transition are grouped across all steps, which minimizes both the size and the encoding time.
  *
- * @param heads revision and time of each step, the oldest first
- * @param tasks what happened to tasks
- * @param others what else a step has, if anything
+ * @param heads the revision and time of each step, oldest first
+ * @param tasks the task changes, grouped by transition
+ * @param others the authors and non-task changes of the steps that have any
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed or compared
+@SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared.
 record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
   private static final int ROOM_FOR_OTHERS = 1024;
 
   /**
-   * Tasks that went through the same.
+   * A group of tasks that went through the same transition.
    *
-   * @param counts for each step that has some, its number and how many they are
-   * @param own what {@code undo} needs of each
+   * @param counts pairs of a step number and the number of the group's tasks in that step
+   * @param own the concatenated per-task data that {@code undo} needs
    */
   @SuppressWarnings("ArrayRecordComponent")
   record Tasks(TaskUndo undo, byte[] counts, byte[] own) {}
 
-  /** What a step has beside its tasks. */
+  /** The authors of one commit, and the undo data for its changes of objects other than tasks. */
   record Others(int step, List<Authored> authors, List<ObjectUndo> undos) {}
 
-  /** About as many bytes as all of it takes. */
+  /** Returns the approximate encoded size, in bytes. */
   int bytes() {
     int sum = ROOM_FOR_OTHERS + heads.length;
     for (Tasks alike : tasks) {
@@ -44,7 +44,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     return sum;
   }
 
-  /** Each of them by itself, the oldest first. */
+  /** Unpacks the individual commits, oldest first. */
   List<Step> each() {
     List<Step> steps = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(heads); in.hasRemaining(); ) {
@@ -72,7 +72,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     return steps;
   }
 
-  /** Puts steps together. */
+  /** Builds a {@link Steps} from a sequence of commits. */
   static final class Writer {
     private final Packed heads = new Packed();
     private final Group<TaskUndo.Created> created = new Group<>(new TaskUndo.Created(), 0);
@@ -82,9 +82,9 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     private @Nullable Group<TaskUndo.Changed> lastChanged;
     private @Nullable Group<TaskUndo.Deleted> lastDeleted;
     private int step;
-    private int changes; // of the current step
+    private int changes; // The number of changes in the current commit.
 
-    /** Adds a step with those of its changes that are of note. */
+    /** Appends a commit, keeping only the changes that are relevant to the history. */
     void add(long revision, Instant at, List<Authored> authors, List<Change> made) {
       changes = made.size();
       heads.add(revision).add(at);
@@ -153,7 +153,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     private int step;
     private int count;
 
-    /** Begins with room for so many tasks. */
+    /** Creates a group with an initial capacity for the given number of tasks. */
     Group(U undo, int tasks) {
       this.undo = undo;
       this.own = new Packed(tasks * undo.length());
@@ -163,7 +163,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
       return count == 0 && counts.isEmpty();
     }
 
-    /** Where to write what belongs to the next task. */
+    /** Counts one more task for the given step, and returns the buffer for that task's data. */
     Packed next(int ofStep) {
       if (ofStep != step) {
         endStep();

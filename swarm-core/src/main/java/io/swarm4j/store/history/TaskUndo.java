@@ -18,22 +18,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How tasks are taken back that went through the same. What differs from one to the other stands
- * apart, as many bytes for each.
+ * Undoes a transition that a group of tasks has in common. The data that differs between the tasks
+ * is stored separately, with a fixed number of bytes per task.
  */
 sealed interface TaskUndo {
 
-  /** How many bytes belong to each task. */
+  /** Returns the number of bytes that are stored for each task. */
   int length();
 
-  /** Puts a task back to what it was, with the bytes that belong to it. */
+  /**
+   * Reads the data of one task from {@code own}, and restores that task's previous value in {@code
+   * objects}.
+   */
   void takeBack(ByteBuffer own, GoingBack objects);
 
   private static TaskId id(ByteBuffer own) {
     return new TaskId(own.getLong(), own.getLong());
   }
 
-  /** They were new. */
+  /** Undoes the creation of tasks by removing them. */
   record Created() implements TaskUndo {
 
     static void write(Task after, Packed out) {
@@ -51,7 +54,7 @@ sealed interface TaskUndo {
     }
   }
 
-  /** They came further. */
+  /** Undoes a change of the status, desired state or node of tasks. */
   record Changed(TaskWas was) implements TaskUndo {
 
     void write(Task before, Packed out) {
@@ -80,9 +83,9 @@ sealed interface TaskUndo {
   }
 
   /**
-   * They were deleted.
+   * Undoes the deletion of tasks by recreating them.
    *
-   * @param like what they have in common
+   * @param like a template task with the fields that the deleted tasks have in common
    */
   record Deleted(Task like) implements TaskUndo {
     private static final TaskId NO_TASK = new TaskId(0, 0);
@@ -93,7 +96,10 @@ sealed interface TaskUndo {
       return new Deleted(with(task, NO_TASK, slot, null, 0, Instant.EPOCH, Instant.EPOCH, NO_NODE));
     }
 
-    /** Whether the task belongs to them; the short way to compare it with {@link #of}. */
+    /**
+     * Returns whether the task matches this group's template. This is a faster way to compare the
+     * group with the result of {@link #of}.
+     */
     boolean isLike(Task task) {
       TaskStatus a = like.status();
       TaskStatus b = task.status();
@@ -171,7 +177,10 @@ sealed interface TaskUndo {
       return new SlotKey.OnNode(node);
     }
 
-    /** A task without what only those need who work with it. */
+    /**
+     * Builds a reduced copy of a task with the given identity and timestamps. Runtime details that
+     * the history does not need, such as network attachments and the container id, are omitted.
+     */
     private static Task with(
         Task task,
         TaskId id,

@@ -11,13 +11,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task was before it came further. Components that are null are as after the change.
+ * The values that a task had before an update. Fields that the update did not change are null or
+ * empty.
  *
- * @param moved whether {@code nodeId} was another one
- * @param nodeId its node; null if it had none
- * @param state null if the whole status is as after the change
- * @param reason null also where nothing held it up
- * @param waited whether it waited for its predecessor, whose id stands apart
+ * @param moved whether the update changed the task's node
+ * @param nodeId the previous node if {@code moved} is true, or null if the task had no node
+ * @param state the previous state, or null if the whole status is unchanged
+ * @param reason the previous reason, or null if the task was simply in progress or was waiting for
+ *     its predecessor
+ * @param waited whether the task was waiting for its predecessor, whose id is stored separately for
+ *     each task
  */
 record TaskWas(
     @Nullable TaskState desiredState,
@@ -40,7 +43,7 @@ record TaskWas(
     return was.state() != is.state()
         || before.desiredState() != after.desiredState()
         || !Objects.equals(before.nodeId(), after.nodeId())
-        // the error of a task that does not listen yet follows its output
+        // While a task waits to become healthy, its error text changes with its output.
         || (!was.err().equals(is.err()) && !(is.reason() instanceof Reason.AwaitingHealth))
         || !Objects.equals(was.reason(), is.reason());
   }
@@ -60,7 +63,10 @@ record TaskWas(
         !same && was.reason() instanceof Reason.AwaitingPredecessor);
   }
 
-  /** Whether it is equal to what {@link #of} says of a change, without making it. */
+  /**
+   * Returns whether this value equals {@link #of} for the given change, without allocating a new
+   * instance.
+   */
   boolean isLike(Task before, Task after) {
     TaskStatus was = before.status();
     boolean same = was == after.status();
@@ -84,7 +90,10 @@ record TaskWas(
     return before.desiredState() == after.desiredState() ? null : before.desiredState();
   }
 
-  /** A reason, unless it is told otherwise. */
+  /**
+   * Returns the reason to store for a group of tasks, or null for the reasons that are represented
+   * in another way.
+   */
   private static @Nullable Reason common(@Nullable Reason reason) {
     return reason instanceof Reason.InProgress || reason instanceof Reason.AwaitingPredecessor
         ? null
@@ -92,10 +101,10 @@ record TaskWas(
   }
 
   /**
-   * The task before the change.
+   * Reconstructs the task as it was before the update.
    *
-   * @param at since when it was in its state; null if the status is as after the change
-   * @param predecessor the one that it waited for, if it did
+   * @param at the timestamp of the previous status, or null if the status did not change
+   * @param predecessor the task that this task was waiting for, or null if there was none
    */
   Task before(Task task, @Nullable Instant at, @Nullable TaskId predecessor) {
     return new Task(

@@ -9,24 +9,33 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import org.jspecify.annotations.Nullable;
 
-/** How changes of tasks, services, nodes and volumes are taken back. */
+/** An operation that undoes changes of tasks, services, nodes or volumes. */
 @FunctionalInterface
 public interface Undo {
 
-  /** Puts objects back to what they were. */
+  /** Restores the previous values of the affected objects in {@code objects}. */
   void takeBack(GoingBack objects);
 
-  /** The objects of a state that goes back. */
+  /** The mutable set of objects to which undo operations are applied. */
   interface GoingBack {
 
-    /** As the changes had left it; null if it was deleted. */
+    /**
+     * Returns the object as it was after the change that is being undone, or null if it did not
+     * exist.
+     */
     @Nullable StoreObject get(Id id);
 
-    /** As it was before them; null if it was not there. */
+    /**
+     * Sets the object to its value before the change. A null value means that the object did not
+     * exist.
+     */
     void put(Id id, @Nullable StoreObject before);
   }
 
-  /** Whether a change is of note to a user who asks what has happened. */
+  /**
+   * Returns whether a change belongs in the history that users can inspect. Only significant
+   * changes of tasks, services, nodes and volumes do.
+   */
   static boolean isOfNote(Change change) {
     StoreObject before = change.before();
     StoreObject after = change.after();

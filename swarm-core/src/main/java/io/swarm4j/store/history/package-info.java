@@ -1,4 +1,7 @@
-/** What led to a state: how each commit can be taken back, in few bytes. */
+/**
+ * The change history of the state, stored as compact undo data for each commit. Start with {@link
+ * io.swarm4j.store.history.Chronicle}.
+ */
 @NullMarked
 @Internal
 package io.swarm4j.store.history;

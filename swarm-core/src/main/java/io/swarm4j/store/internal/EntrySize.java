@@ -11,33 +11,49 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bound on one entry of a replicated log. A request is held to it while it writes, so that it
- * fails alone; the log itself could only refuse the entry, and the lead with it.
+ * Enforces the size limit of one entry in a replicated log.
+ *
+ * <p>The limit is checked while a request writes to the transaction, so that only the oversized
+ * request fails. If the log rejected the whole entry instead, the leader would also lose its
+ * leadership. Checking early costs an extra encoding of most objects. This class is stateless and
+ * thread-safe.
  */
 public final class EntrySize {
 
-  /** Bytes of the objects of one entry. The log takes 8 MiB; the rest is for what follows up. */
+  /**
+   * Maximum encoded size of the objects in one entry, in bytes. The log accepts 8 MiB, and the
+   * difference is reserved for follow-up writes.
+   */
   public static final int MAX_BYTES = (8 << 20) - (256 << 10);
 
-  /** What an object that is stored already may grow by beyond the bound, so that it can end. */
+  /**
+   * Extra bytes above the limit that are allowed for small changes, so that an object that is
+   * already stored can still be stopped or removed.
+   */
   private static final int GRACE = 128 << 10;
 
   /**
-   * Tasks without error or result are written often and are about this size, so they are not
-   * encoded twice.
+   * Assumed encoded size of a task without an error or result. Such tasks are written often, so the
+   * estimate avoids encoding them twice.
    */
   private static final int TASK_BYTES = 96;
 
-  private static final int MAX_UTF8 = 3; // bytes for a char
+  private static final int MAX_UTF8 = 3; // Maximum UTF-8 bytes per char.
 
-  /** Made at first use: a swarm without a replicated log encodes nothing. */
+  /**
+   * Holds the codec so that it is created lazily. A swarm without a replicated log does not need
+   * it.
+   */
   private static final class Encoder {
     private static final RecordCodec CODEC = RecordCodec.create();
   }
 
   private EntrySize() {}
 
-  /** Bytes that an object takes in an entry. */
+  /**
+   * Returns the number of bytes that an object takes in a log entry, or 0 for null. The size of an
+   * ordinary task is estimated.
+   */
   public static long of(@Nullable StoreObject object) {
     if (object instanceof Task task && ofContent(task.status()) == 0) {
       return TASK_BYTES;
@@ -50,7 +66,10 @@ public final class EntrySize {
     return buffer.size();
   }
 
-  /** At least as many bytes as the error, its reason, the checks and the result of a task take. */
+  /**
+   * Returns an upper bound for the encoded size of a task's error text, reason, health check output
+   * and result.
+   */
   public static long ofContent(TaskStatus status) {
     long bytes = 2L * MAX_UTF8 * status.err().length();
     if (status.health() != null) {
@@ -65,11 +84,11 @@ public final class EntrySize {
   }
 
   /**
-   * Refuses an entry that is too large.
+   * Checks that a log entry is within the size limit.
    *
-   * @param bytes of all its objects, the last one included
-   * @param last the change that brings it to that size
-   * @throws io.swarm4j.model.InvalidSpecException if it is
+   * @param bytes the encoded size of all objects in the entry, including the last change
+   * @param last the change that brought the entry to that size
+   * @throws io.swarm4j.model.InvalidSpecException if the entry is too large
    */
   public static void check(long bytes, Change last) {
     if (bytes <= MAX_BYTES || (bytes <= MAX_BYTES + GRACE && isSlight(last))) {
@@ -87,7 +106,11 @@ public final class EntrySize {
         .orThrow();
   }
 
-  /** The same for all changes of a request. */
+  /**
+   * Checks that all changes of a request together fit in one log entry.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if the changes are too large
+   */
   public static void check(List<Change> changes) {
     long bytes = 0;
     for (Change change : changes) {

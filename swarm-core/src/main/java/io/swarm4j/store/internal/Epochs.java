@@ -14,26 +14,32 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Begins a new epoch for a state that continues without its last changes, after a restore or a
- * recovery.
+ * Starts a new range of revisions (an epoch) for a state that has lost its latest changes in a
+ * restore or recovery.
  *
- * <p>Nodes, clients and fenced resources remember revisions of the lost changes: as positions,
- * versions and fencing tokens. So the epoch is part of the revision, as in ZooKeeper's transaction
- * ids: the state skips to the microseconds since 1970. No swarm commits a million times a second,
- * so that is above all that was lost, also if the same backup was restored before. Every comparison
- * of revisions then holds across the restore, in nodes of all versions. The numbers stay below
- * 2<sup>53</sup>, so that readers of JSON keep them exact.
+ * <p>Nodes, clients and fenced resources still remember the lost revisions as watch positions,
+ * object versions and fencing tokens. The epoch is therefore part of the revision, as in
+ * ZooKeeper's transaction ids. The revision jumps to the number of microseconds since 1970. No
+ * swarm commits a million times per second, so this is higher than every lost revision, even if the
+ * same backup was restored before.
+ *
+ * <p>All comparisons of revisions thus remain valid across the restore, in nodes of every version.
+ * The numbers stay below 2<sup>53</sup>, so JSON parsers represent them exactly.
  */
 public final class Epochs {
 
-  /** Two months of a thousand commits a second; what is skipped if the clock is behind. */
+  /**
+   * Number of revisions to skip if the clock is behind. It corresponds to about two months at a
+   * thousand commits per second.
+   */
   private static final long SKIP_WITHOUT_CLOCK = 5_000_000_000L;
 
   private Epochs() {}
 
   /**
-   * The same objects and history, at the first revision of an epoch that begins now. The cluster is
-   * marked as {@linkplain FormerLeases#recovered recovered}.
+   * Returns a copy of the state, including its history, at the first revision of a new epoch. The
+   * cluster is marked as {@linkplain FormerLeases#recovered recovered}, and fenced tasks that have
+   * not started yet get higher fencing tokens.
    */
   public static View begin(View state, Instant now) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));
@@ -57,7 +63,10 @@ public final class Epochs {
     return StoredHistory.restored(View.of(revision, objects), history);
   }
 
-  /** Its token would be lower than those of the successors that it had in the lost changes. */
+  /**
+   * Returns whether the task may still be started. Such a task needs a new fencing token, because
+   * its successors in the lost changes may have had higher tokens.
+   */
   private static boolean mayStillStart(Task task) {
     return task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING);
   }

@@ -12,11 +12,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the heap that a stored object takes. Many short texts take ten times their encoded
- * size. Parts that occur twice count twice, as they do on a manager that has read them from a log.
+ * Estimates the heap usage of stored objects. The encoded size is not a good measure, because many
+ * short strings take ten times their encoded size. A part that occurs twice is counted twice, as it
+ * is duplicated on a manager that has decoded it from the log.
  */
 public final class Footprint {
-  /** A task without error or result, with its places in the indexes. */
+  /** Estimated heap bytes of a task without an error or result, including its index entries. */
   public static final int TASK_BYTES = 640;
 
   private static final int OBJECT = 16;
@@ -24,10 +25,16 @@ public final class Footprint {
   private static final int STRING = 44;
   private static final int MAP_ENTRY = 48;
 
-  /** Longer lists are not searched for shared elements. */
+  /**
+   * Maximum number of list elements that are searched for instances shared with the other version
+   * of an object.
+   */
   private static final int MAX_COMPARED = 128;
 
-  /** Fields, not accessors: the JVM would make a class for each of those. */
+  /**
+   * The reference fields of each record class. Fields are used instead of accessors, because the
+   * JVM would generate a class for each reflectively called accessor.
+   */
   private static final ClassValue<Field[]> FIELDS =
       new ClassValue<>() {
         @Override
@@ -41,19 +48,25 @@ public final class Footprint {
 
   private Footprint() {}
 
-  /** In bytes; the same on every manager. */
+  /**
+   * Returns the estimated heap size of an object in bytes. The estimate is the same on every
+   * manager.
+   */
   public static long of(@Nullable StoreObject object) {
     return beyond(object, null);
   }
 
-  /** The bytes of {@code object} that it does not share with another version of it. */
+  /**
+   * Returns the estimated heap bytes of {@code object} that are not shared with {@code other},
+   * which is another version of the same object.
+   */
   public static long beyond(@Nullable StoreObject object, @Nullable StoreObject other) {
     return object instanceof Task task
         ? TASK_BYTES + EntrySize.ofContent(task.status())
         : walk(object, other);
   }
 
-  @SuppressWarnings("ReferenceEquality") // only the same object takes no more room
+  @SuppressWarnings("ReferenceEquality") // Only identical instances share memory.
   private static long walk(@Nullable Object value, @Nullable Object other) {
     if (value == null || value == other || value instanceof Enum<?>) {
       return 0;

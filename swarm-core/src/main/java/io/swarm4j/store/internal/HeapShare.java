@@ -1,10 +1,16 @@
 package io.swarm4j.store.internal;
 
-/** Sizes a cache or buffer so that a manager with a small heap keeps room for its state. */
+/**
+ * Sizes caches and buffers relative to the maximum heap, so that a manager with a small heap has
+ * room for its state.
+ */
 public final class HeapShare {
   private HeapShare() {}
 
-  /** The maximum heap divided by {@code divisor}, within two bounds. */
+  /**
+   * Returns the maximum heap size divided by {@code divisor}, clamped to the range from {@code min}
+   * to {@code max}.
+   */
   public static long of(int divisor, long min, long max) {
     return Math.max(min, Math.min(max, Runtime.getRuntime().maxMemory() / divisor));
   }

@@ -1,7 +1,8 @@
 package io.swarm4j.store.internal;
 
 /**
- * Marks an exception with which a request ends only to be prepared and submitted again. No caller
- * sees it, so the leader does not wait until the state that it was thrown on is confirmed.
+ * Marks an exception that aborts a request only so that the request can be prepared and submitted
+ * again. Such an exception never reaches the caller, so the leader reports it without waiting for
+ * the state that caused it to be committed.
  */
 public interface Provisional {}

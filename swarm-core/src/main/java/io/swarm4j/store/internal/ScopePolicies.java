@@ -7,17 +7,18 @@ import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Objects;
 
-/** Finds the policy that is in force for a scope. */
+/** Computes the effective policy of a scope. */
 public final class ScopePolicies {
-  /** Scopes that are created from this feature level on have safer defaults. */
+  /** The feature level from which newly created scopes have safer defaults. */
   public static final int LEVEL = 4;
 
   private ScopePolicies() {}
 
   /**
-   * The scope's own policy, completed by the swarm's; none for the default scope.
+   * Returns the scope's policy, with unset fields inherited from the swarm-wide scope policy.
+   * Returns {@link ScopePolicy#NONE} for the default scope or an unknown scope.
    *
-   * @param whole not confined to a named scope
+   * @param whole a state that is not confined to a named scope
    */
   public static ScopePolicy of(State whole, String name) {
     Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);

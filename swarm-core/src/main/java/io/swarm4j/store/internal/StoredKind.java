@@ -27,8 +27,8 @@ import io.swarm4j.model.VolumeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of stored objects, in the order of a snapshot: those that others refer to come first.
- * The store makes a table for each.
+ * The kinds of stored objects, for each of which the store has a table. The constants are in
+ * snapshot order, so kinds that other objects refer to come first.
  */
 public enum StoredKind {
   CLUSTER(ClusterId.class, Cluster.class, Conflict.SPEC),
@@ -73,11 +73,14 @@ public enum StoredKind {
   TASK(TaskId.class, Task.class, Conflict.NONE),
   USAGE(UsageAccountId.class, UsageAccount.class, Conflict.NONE);
 
-  /** Which changes of a kind make a forwarded write stale that does not write the object itself. */
+  /**
+   * Defines which concurrent changes of objects of a kind make a write forwarded by a follower
+   * stale, even if that write does not touch the changed object.
+   */
   public enum Conflict {
     NONE,
     DELETION,
-    /** Creation, deletion, and a change of what users specify. */
+    /** A creation, a deletion, or a change of the user-specified fields is a conflict. */
     SPEC
   }
 
@@ -93,10 +96,10 @@ public enum StoredKind {
     this.conflict = conflict;
   }
 
-  /** The kind of the object with that id. */
+  /** Returns the kind of the object that has the given id. */
   public static StoredKind of(Id id) {
     if (id instanceof TaskId) {
-      return TASK; // as for nearly all that is written
+      return TASK; // This is a fast path, because most writes are tasks.
     }
     for (StoredKind kind : ALL) {
       if (kind.idType == id.getClass()) {
@@ -114,12 +117,18 @@ public enum StoredKind {
     return conflict;
   }
 
-  /** The name by which an object of this kind is found in its scope; null for none. */
+  /**
+   * Returns the name under which the object is indexed in its scope, or null if it is not indexed
+   * by name.
+   */
   public @Nullable String nameOf(StoreObject object) {
     return null;
   }
 
-  /** Of several objects with one name, the name stands for the highest version. */
+  /**
+   * Returns the version of a secret or config, or 1 for other kinds. If several objects have the
+   * same name, the name resolves to the highest version.
+   */
   public int versionOf(StoreObject object) {
     return 1;
   }

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The status of a task as it may be shown. Agents redact what they report; those of version 0.2.0
- * did not, so the text is redacted again with the values that the state has. If a secret of the
- * task is no longer among them, only the {@linkplain Disclosure#summary summary} is left.
+ * Redacts the error text of a task's status before it is shown to users.
+ *
+ * <p>Agents redact the statuses that they report, but agents of version 0.2.0 did not, so the text
+ * is redacted again with the sensitive values in the current state. If the state no longer has a
+ * secret that the task used, only the {@linkplain Disclosure#summary summary} is returned.
  */
 public final class TaskErrors {
 
@@ -29,19 +31,25 @@ public final class TaskErrors {
 
   private TaskErrors() {}
 
-  /** For clients that can read the task's spec. */
+  /** Returns the task's status, redacted for clients that are allowed to read the task's spec. */
   public static TaskStatus forInspection(State state, Task task) {
     return redacted(state, task, Redactor::ofTaskErrors);
   }
 
-  /** For explanations: one line, without hidden values of the spec and without output of checks. */
+  /**
+   * Returns the task's status for use in explanations. The error is reduced to one line, and
+   * contains neither sensitive values of the spec nor health check output.
+   */
   public static TaskStatus forExplanation(State state, Task task) {
     TaskStatus status = Disclosure.withoutCheckOutput(redacted(state, task, Redactor::of));
     String line = Printable.line(status.err());
     return line.equals(status.err()) ? status : status.withErr(line);
   }
 
-  /** What the last health check of a task has printed, if it has failed; on one line. */
+  /**
+   * Returns the redacted output of the task's last health check as one line, or an empty string if
+   * that check did not fail. Only the end of a long output is returned.
+   */
   public static String checkOutput(State state, Task task) {
     TaskStatus status = task.status();
     String output = "";
@@ -88,7 +96,10 @@ public final class TaskErrors {
     return redactor.redact(status);
   }
 
-  /** Whether the task had this content, and not an earlier one under the same name. */
+  /**
+   * Returns whether the task received this content of the secret, as opposed to earlier content
+   * under the same name.
+   */
   private static boolean wasGiven(VersionedPayload secret, Task task) {
     TaskStatus.ContainerStatus container = task.status().container();
     boolean inPlace = container != null && container.payloads().contains(secret.which());

@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A checksum for a small text file, on a comment line that earlier versions skip. A file without
- * that line is theirs, and is taken as it is.
+ * Adds and verifies checksums of small text files. The checksum is on a comment line, which earlier
+ * versions ignore. A file without that line is assumed to come from an earlier version, and is
+ * accepted unverified.
  */
 public final class TextChecksum {
 
@@ -20,12 +21,15 @@ public final class TextChecksum {
 
   private TextChecksum() {}
 
-  /** The line for a text. Put it first, where the format allows: a file is cut at its end. */
+  /**
+   * Returns the checksum line for a text. Put the line first if the format allows it, so that it
+   * survives a truncation of the file.
+   */
   public static String line(String text) {
     return MARK + of(text.getBytes(UTF_8)) + "\n";
   }
 
-  /** Eight hexadecimal digits. */
+  /** Returns the CRC32C checksum of the bytes as eight hexadecimal digits. */
   public static String of(byte[] bytes) {
     CRC32C crc = new CRC32C();
     crc.update(bytes);
@@ -33,9 +37,11 @@ public final class TextChecksum {
   }
 
   /**
-   * The text of a file without its checksum.
+   * Verifies the checksum in the content of a file, and returns the content without the checksum
+   * line.
    *
-   * @throws IOException if they do not fit, or nothing is left of the text
+   * @throws IOException if the checksum does not match, or the file is empty or ends within a
+   *     leading checksum line
    */
   public static String verify(String file) throws IOException {
     if (MARK.startsWith(file.substring(0, Math.min(file.length(), MARK.length())))

@@ -7,15 +7,19 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
-/** Says in words why a file cannot be used, where Java has only the name of an exception. */
+/**
+ * Describes file system errors in plain words. Many NIO exceptions have only a path as their
+ * message, and convey the cause through their class.
+ */
 @Internal
 public final class FileErrors {
   private FileErrors() {}
 
   /**
-   * The reason for a failure, to follow after a colon.
+   * Returns the reason for a failure, for use after a colon in an error message.
    *
-   * @param file what the sentence before the colon names: the reason does not repeat it
+   * @param file the file that the message already names, and that the reason therefore does not
+   *     repeat
    */
   public static String reason(Throwable failure, Object file) {
     if (!(failure instanceof FileSystemException refused)) {

@@ -11,9 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The data keys of a swarm: the newest encrypts, all of them decrypt. Immutable.
+ * An immutable set of a swarm's numbered data keys. The newest key is used for encryption, and all
+ * keys can be used for decryption.
  *
- * <p>All managers have the same, since what one of them has encrypted is on the disks of all.
+ * <p>All managers have the same keys, because data that one manager encrypts is replicated to the
+ * others.
  */
 @Internal
 public final class KeyRing {
@@ -28,24 +30,31 @@ public final class KeyRing {
     this.keys = keys;
   }
 
-  /** A ring with one new key. */
+  /** Creates a ring with one random key. */
   public static KeyRing create(Chance secure) {
     return new KeyRing(new TreeMap<>()).withNewKey(secure);
   }
 
-  /** The same with one more key, which encrypts from now on. */
+  /** Returns a copy with an additional random key, which becomes the encryption key. */
   public KeyRing withNewKey(Chance secure) {
     SortedMap<Integer, byte[]> more = new TreeMap<>(keys);
     more.put(keys.isEmpty() ? 1 : keys.lastKey() + 1, randomKey(secure));
     return new KeyRing(more);
   }
 
-  /** The same without the keys that are older than the given one; the newest always stays. */
+  /**
+   * Returns a copy without the keys whose number is lower than {@code oldest}. The newest key is
+   * always kept.
+   */
   public KeyRing from(int oldest) {
     return new KeyRing(new TreeMap<>(keys.tailMap(Math.min(oldest, newest()))));
   }
 
-  /** Reads what {@link #toBytes} has written. */
+  /**
+   * Parses a ring from the result of {@link #toBytes}.
+   *
+   * @throws CorruptDataException if the array does not have a valid length
+   */
   public static KeyRing parse(byte[] bytes) {
     if (bytes.length == 0 || bytes.length % ENTRY_BYTES != 0) {
       throw new CorruptDataException(
@@ -62,7 +71,10 @@ public final class KeyRing {
     return new KeyRing(keys);
   }
 
-  /** The keys in clear: for a new manager, over a confidential channel. */
+  /**
+   * Returns the keys as unencrypted bytes, for transfer to a new manager. Send them only over a
+   * confidential channel.
+   */
   public byte[] toBytes() {
     ByteBuffer out = ByteBuffer.allocate(keys.size() * ENTRY_BYTES);
     keys.forEach((number, key) -> out.putInt(number).put(key));
@@ -77,42 +89,45 @@ public final class KeyRing {
     return key.array();
   }
 
-  /** Number of the key that encrypts. */
+  /** Returns the number of the newest key, which is used for encryption. */
   public int newest() {
     return keys.lastKey();
   }
 
-  /** The newest key alone. */
+  /** Returns a ring that contains only the newest key. */
   public KeyRing newestOnly() {
     return from(newest());
   }
 
-  /** The same with the keys of another ring that are not on this one. */
+  /**
+   * Returns the union of this ring and another ring. If both have a key with the same number, this
+   * ring's key is kept.
+   */
   public KeyRing and(KeyRing more) {
     SortedMap<Integer, byte[]> all = new TreeMap<>(more.keys);
     all.putAll(keys);
     return new KeyRing(all);
   }
 
-  /** Whether there is a key of that number. */
+  /** Returns whether this ring has a key with the given number. */
   public boolean has(int number) {
     return keys.containsKey(number);
   }
 
-  /** Numbers of all keys, rising. */
+  /** Returns the numbers of all keys, in ascending order. */
   public List<Integer> numbers() {
     return List.copyOf(keys.keySet());
   }
 
-  /** A ring with a key that is kept elsewhere. */
+  /** Creates a ring whose only key is the given externally stored key. */
   public static KeyRing of(UnlockKey key) {
     return new KeyRing(new TreeMap<>(Map.of(1, key.bytes())));
   }
 
   /**
-   * The key of a number.
+   * Returns the key with the given number.
    *
-   * @throws CorruptDataException if it is not on the ring
+   * @throws CorruptDataException if this ring does not have that key
    */
   byte[] key(int number) {
     byte[] key = keys.get(number);

@@ -17,17 +17,18 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A manager's file of data keys, which are encrypted under a key-encryption key.
+ * The file in which a manager stores its data keys, encrypted with a key-encryption key.
  *
- * <p>That key is the swarm's unlock key where managers are locked; it is nowhere on disk then. Else
- * it lies beside the file, readable by its owner only. Thread-safe.
+ * <p>If managers are locked, the key-encryption key is the swarm's unlock key, and is not stored on
+ * disk. Otherwise it is stored in a second file that only its owner can read. This class is
+ * thread-safe. The file has this layout:
  *
  * <pre>
- *  0  magic     8 bytes
- *  8  locked    1 byte, 1 if the unlock key is needed
- *  9  nonce     12 bytes
- * 21  key ring, encrypted with AES-256-GCM
- *     checksum  4 bytes, CRC32C of all before it: tells damage from a wrong key
+ *  0 magic     8 bytes
+ *  8 locked    1 byte, 1 if the unlock key is needed
+ *  9 nonce     12 bytes
+ * 21 key ring, encrypted with AES-256-GCM
+ *    checksum  4 bytes, CRC32C of all preceding bytes, to distinguish damage from a wrong key
  * </pre>
  */
 @Internal
@@ -35,12 +36,12 @@ public final class KeyVault {
   private static final String KEYS = "data-keys";
   private static final String KEY_OF_KEYS = "data-keys.key";
 
-  /** Whether a file holds keys of a vault in its directory. */
+  /** Returns whether the file has the name of one of the two files of a vault. */
   public static boolean isPartOfOne(Path file) {
     return Set.of(KEYS, KEY_OF_KEYS).contains(file.getFileName().toString());
   }
 
-  private static final long MAGIC = 0x53574D344A4B5931L; // "SWM4JKY1"
+  private static final long MAGIC = 0x53574D344A4B5931L; // The ASCII bytes of "SWM4JKY1".
   private static final int NONCE_BYTES = 12;
   private static final int HEADER_BYTES = Long.BYTES + 1;
   private static final int MIN_BYTES = HEADER_BYTES + NONCE_BYTES + 16 + Integer.BYTES;
@@ -58,12 +59,16 @@ public final class KeyVault {
     this.locked = locked;
   }
 
-  /** Whether a manager's directory has one. */
+  /** Returns whether a manager's directory contains a vault. */
   public static boolean isIn(Path directory) {
     return Files.exists(directory.resolve(KEYS));
   }
 
-  /** Makes the vault of a new manager, not locked, in a directory that is made if need be. */
+  /**
+   * Creates an unlocked vault with the given keys. The directory is created if it does not exist.
+   *
+   * @throws UnavailableException if the files cannot be written
+   */
   public static KeyVault create(Path directory, KeyRing ring) {
     KeyVault vault = new KeyVault(directory, ring, KeyRing.randomKey(Chance.secure()), false);
     vault.save();
@@ -71,10 +76,10 @@ public final class KeyVault {
   }
 
   /**
-   * Opens the vault of a manager, or makes one with a new key where there is none.
+   * Opens the vault in a manager's directory, or creates a vault with a new key if there is none.
    *
-   * @param unlockKey null if none was given
-   * @throws LockedException if it is locked and the key is missing or not the right one
+   * @param unlockKey the swarm's unlock key, or null if none was provided
+   * @throws LockedException if the vault is locked and the unlock key is missing or wrong
    */
   public static KeyVault openOrCreate(Path directory, @Nullable UnlockKey unlockKey) {
     return isIn(directory)
@@ -82,21 +87,23 @@ public final class KeyVault {
         : create(directory, KeyRing.create(Chance.secure()));
   }
 
-  /** Whether the vault in a directory can only be opened with the unlock key. */
+  /** Returns whether the directory contains a vault that can only be opened with the unlock key. */
   public static boolean isLocked(Path directory) {
     if (!isIn(directory)) {
       return false;
     }
     byte[] file = read(directory.resolve(KEYS));
-    return isWhole(file) && file[Long.BYTES] == 1; // else opening it names the damage
+    // A damaged file counts as unlocked, so that opening it reports the damage.
+    return isWhole(file) && file[Long.BYTES] == 1;
   }
 
   /**
-   * Opens the vault of a manager.
+   * Opens the vault in a manager's directory.
    *
-   * @param unlockKey null if none was given
-   * @throws LockedException if it is locked and the key is missing or not the right one
-   * @throws CorruptDataException if the file is damaged
+   * @param unlockKey the swarm's unlock key, or null if none was provided
+   * @throws LockedException if the vault is locked and the unlock key is missing or wrong
+   * @throws CorruptDataException if a file of the vault is damaged
+   * @throws UnavailableException if a file of the vault cannot be read
    */
   public static KeyVault open(Path directory, @Nullable UnlockKey unlockKey) {
     Path file = directory.resolve(KEYS);
@@ -152,19 +159,21 @@ public final class KeyVault {
     return cipher;
   }
 
-  /** The keys. */
+  /** Returns the stored data keys. */
   public synchronized KeyRing ring() {
     return ring;
   }
 
-  /** Whether the next start needs the unlock key. */
+  /** Returns whether the manager needs the unlock key for its next start. */
   public synchronized boolean isLocked() {
     return locked;
   }
 
   /**
-   * Keeps other keys; does nothing if they are the same. If that fails they are as they were, and
-   * it can be tried again.
+   * Replaces the stored data keys. Does nothing if they are unchanged.
+   *
+   * @throws UnavailableException if the keys cannot be written; the vault then keeps its previous
+   *     keys, and the call can be retried
    */
   public synchronized void store(KeyRing newRing) {
     if (newRing.equals(ring)) {
@@ -181,10 +190,12 @@ public final class KeyVault {
   }
 
   /**
-   * Sets whether the next start needs an unlock key, and which; does nothing if it is so already.
-   * If that fails it is as it was, and can be tried again.
+   * Locks the vault with the given key, or unlocks it. A manager with a locked vault needs the
+   * unlock key to start. Does nothing if the setting is unchanged.
    *
-   * @param unlockKey null if none shall be needed
+   * @param unlockKey the key that the next start requires, or null to require no key
+   * @throws UnavailableException if the vault cannot be written; it then keeps its previous
+   *     setting, and the call can be retried
    */
   public synchronized void lock(@Nullable UnlockKey unlockKey) {
     boolean fits =
@@ -205,7 +216,11 @@ public final class KeyVault {
     }
   }
 
-  /** Writes the key first and the keys then; a key that is left over opens nothing. */
+  /**
+   * Writes the vault to disk. An unlocked vault's key-encryption key is written before the data
+   * keys. A locked vault's key file is deleted last, which is safe because a leftover key file
+   * decrypts nothing.
+   */
   private void save() {
     Path key = directory.resolve(KEY_OF_KEYS);
     try {

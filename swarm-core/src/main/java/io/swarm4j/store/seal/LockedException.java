@@ -2,7 +2,10 @@ package io.swarm4j.store.seal;
 
 import io.swarm4j.model.UnavailableException;
 
-/** A manager's disk can only be read with the swarm's unlock key; the wording is Docker's. */
+/**
+ * Thrown when a manager's data is locked, and the swarm's unlock key is missing or wrong. The
+ * messages are the same as Docker's.
+ */
 public final class LockedException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 
@@ -10,7 +13,7 @@ public final class LockedException extends UnavailableException {
     super(message);
   }
 
-  /** No key was given. */
+  /** Creates the exception for the case that no unlock key was provided. */
   public static LockedException keyNeeded() {
     return new LockedException(
         "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker"

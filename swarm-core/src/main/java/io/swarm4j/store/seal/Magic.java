@@ -2,14 +2,18 @@ package io.swarm4j.store.seal;
 
 import io.swarm4j.store.NewerDataException;
 
-/** The first eight bytes of a file: seven say what it is, the last is its version as a digit. */
+/**
+ * Checks the eight-byte magic number at the start of a file. The first seven bytes identify the
+ * file type, and the last byte is the format version as an ASCII digit.
+ */
 final class Magic {
   private Magic() {}
 
   /**
-   * Refuses a file of the same kind that a newer release has written.
+   * Throws {@link NewerDataException} if the magic number has the expected file type but a newer
+   * format version.
    *
-   * @param file names it
+   * @param file the name of the file, for the error message
    */
   static void requireKnownVersion(String file, long found, long known) {
     if (found >>> Byte.SIZE == known >>> Byte.SIZE && version(found) > version(known)) {

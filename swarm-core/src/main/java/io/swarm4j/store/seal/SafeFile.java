@@ -11,13 +11,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Small files that are whole or not there, whatever happens, and that only their owner reads. */
+/** Writes small files atomically and durably, with access for their owner only. */
 @Internal
 public final class SafeFile {
 
   private SafeFile() {}
 
-  /** Replaces a file as a whole; when this returns the new content is on disk. */
+  /**
+   * Creates or replaces a file atomically. When this method returns, the new content is on disk.
+   */
   public static void write(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     Files.deleteIfExists(temporary);
@@ -41,12 +43,15 @@ public final class SafeFile {
         : new FileAttribute<?>[0];
   }
 
-  /** Makes a rename last, where the platform lets a directory be opened. */
+  /**
+   * Syncs a directory so that preceding renames are durable. Does nothing if the platform cannot
+   * open or sync directories.
+   */
   public static void syncDirectory(Path directory) {
     try (FileChannel open = FileChannel.open(directory, StandardOpenOption.READ)) {
       open.force(true);
     } catch (IOException notPossible) {
-      // Windows keeps directories in order by itself
+      // Windows cannot open directories, and does not need to sync them.
     }
   }
 }

@@ -18,18 +18,19 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts and decrypts with AES-256-GCM under the keys of a {@link KeyRing}. Thread-safe.
+ * Encrypts and decrypts messages with AES-256-GCM, using the keys of a {@link KeyRing}. This class
+ * is thread-safe.
  *
- * <p>Several managers share the data keys, so random nonces could collide within days of load.
- * Therefore each process encrypts under a key of its own, derived from the data key and a random
- * salt, and counts its nonces. A sealed message is:
+ * <p>Several managers share the data keys, so random nonces could collide within days under load.
+ * Each instance therefore encrypts with its own key, derived from the data key and a random salt,
+ * and uses a counter as the nonce. An encrypted (sealed) message has this layout:
  *
  * <pre>
- *  0  version   1 byte
- *  1  data key  4 bytes, its number on the ring
- *  5  salt      16 bytes
- * 21  nonce     8 bytes
- * 29  cipher text and tag
+ *  0 version   1 byte
+ *  1 data key  4 bytes, the number of the key in the ring
+ *  5 salt      16 bytes
+ * 21 nonce     8 bytes
+ * 29 ciphertext and authentication tag
  * </pre>
  */
 @Internal
@@ -40,10 +41,13 @@ public final class Seal {
   private static final int TAG_BYTES = 16;
   private static final byte[] PURPOSE = "swarm4j log".getBytes(StandardCharsets.US_ASCII);
 
-  /** Derived keys that are remembered; entries of one leader follow each other. */
+  /**
+   * Maximum number of cached derived keys. A small cache is enough, because consecutive log entries
+   * come from the same leader.
+   */
   private static final int MAX_REMEMBERED = 64;
 
-  /** Bytes that a sealed message is longer than what it holds. */
+  /** The number of bytes by which an encrypted message is longer than its plaintext. */
   public static final int OVERHEAD = HEADER_BYTES + TAG_BYTES;
 
   private final Chance chance;
@@ -62,18 +66,21 @@ public final class Seal {
   private volatile Session session;
 
   /**
-   * Encrypts with the newest key of a ring.
+   * Creates a cipher that encrypts with the newest key of the ring.
    *
-   * @param secure source of salts; used on the caller's thread of this and of {@link #use}
+   * @param secure the source of random salts, which is used on the threads that call this
+   *     constructor and {@link #use}
    */
   public Seal(KeyRing ring, Chance secure) {
     this(ring, secure, () -> ring);
   }
 
   /**
-   * The same, for one who may have missed that a key was added.
+   * Creates a cipher that can fetch missing keys, for a manager that may have missed a key
+   * rotation.
    *
-   * @param others asked for a ring that has what is missing on this one; may block
+   * @param others called when a message needs a key that the ring does not have, to supply a ring
+   *     with that key; it may block
    */
   public Seal(KeyRing ring, Chance secure, Supplier<KeyRing> others) {
     this.chance = secure;
@@ -82,12 +89,12 @@ public final class Seal {
     this.session = newSession(ring);
   }
 
-  /** The keys. */
+  /** Returns the current key ring. */
   public KeyRing ring() {
     return ring;
   }
 
-  /** Encrypts with the newest key of another ring from now on. */
+  /** Replaces the key ring. Further messages are encrypted with the newest key of the new ring. */
   public synchronized void use(KeyRing newRing) {
     ring = newRing;
     session = newSession(newRing);
@@ -104,9 +111,9 @@ public final class Seal {
   }
 
   /**
-   * Encrypts.
+   * Encrypts and authenticates a message.
    *
-   * @param context must be the same for {@link #open}
+   * @param context associated data, which must also be passed to {@link #open}
    */
   public byte[] seal(byte[] clear, byte[] context) {
     Session present = session;
@@ -123,9 +130,10 @@ public final class Seal {
   }
 
   /**
-   * Decrypts.
+   * Verifies and decrypts a message.
    *
-   * @throws CorruptDataException if the message is not whole, was changed, or its key is unknown
+   * @throws CorruptDataException if the message is truncated or modified, or was encrypted with an
+   *     unknown key
    */
   public byte[] open(ByteBuffer sealed, byte[] context) {
     if (sealed.remaining() < OVERHEAD || sealed.get(sealed.position()) != VERSION) {
@@ -150,19 +158,25 @@ public final class Seal {
     }
   }
 
-  /** Number of the oldest data key that was needed so far to decrypt. */
+  /**
+   * Returns the number of the oldest data key that has been needed for decryption, or {@link
+   * Integer#MAX_VALUE} if nothing has been decrypted.
+   */
   public int oldestOpened() {
     return oldestOpened.get();
   }
 
-  /** Number of the data key that a sealed message was encrypted with; 0 if it is none. */
+  /**
+   * Returns the number of the data key that a message was encrypted with, or 0 if the buffer is too
+   * short to be an encrypted message.
+   */
   public static int dataKey(ByteBuffer sealed) {
     return sealed.remaining() < OVERHEAD ? 0 : sealed.getInt(sealed.position() + 1);
   }
 
   private SecretKey key(int dataKey, byte[] salt) {
     if (!ring.has(dataKey)) {
-      KeyRing more = others.get(); // not under the lock: it may take its time
+      KeyRing more = others.get(); // This call may block, so no lock is held.
       if (more.has(dataKey)) {
         use(more);
       }
@@ -196,7 +210,7 @@ public final class Seal {
     return cipher;
   }
 
-  /** The key that this process encrypts with. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  /** The derived key with which this instance encrypts, and its nonce counter. */
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   private record Session(int dataKey, byte[] salt, SecretKey key, AtomicLong counter) {}
 }

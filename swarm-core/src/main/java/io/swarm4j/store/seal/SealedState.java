@@ -23,22 +23,24 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A state as bytes: sealed blocks of about 256 KiB, each bound to its number, the last one marked
- * as such, so that none can be missing, repeated or out of place.
+ * Serializes a state as encrypted blocks of about 256 KiB, for snapshots and backups. Each block is
+ * authenticated together with its sequence number and a last-block flag, so missing, repeated or
+ * reordered blocks are detected.
  *
  * <pre>
- * magic       8 bytes
- * per block   length 4 bytes, sealed block
- *   its clear text: objects, each after its length; the first block begins with the revision.
- *   From feature level 2 on, parts of the history follow, each after its negative length
+ * magic      8 bytes
+ * each block length (4 bytes, negated for the last block), then the encrypted block
+ * plaintext  the revision (in the first block only), then the objects, each preceded by its
+ *            length. From feature level 2 on, the parts of the change history follow, each
+ *            preceded by its negated length.
  * </pre>
  */
 @Internal
 public final class SealedState {
-  private static final long MAGIC = 0x53574D344A534E31L; // "SWM4JSN1"
+  private static final long MAGIC = 0x53574D344A534E31L; // The ASCII bytes of "SWM4JSN1".
   private static final int BLOCK = 256 << 10;
 
-  /** The first feature level at which all readers know of the history. */
+  /** The first feature level at which snapshots include the change history. */
   private static final int WITH_HISTORY = 2;
 
   private static final int MAX_BLOCK = 1 << 30;
@@ -50,13 +52,18 @@ public final class SealedState {
     this.seal = seal;
   }
 
-  /** Whether bytes begin like a state, of this or another version. */
+  /**
+   * Returns whether the bytes start with the magic number of a serialized state, in any format
+   * version.
+   */
   public static boolean isBegin(byte[] bytes) {
     return bytes.length >= Long.BYTES
         && ByteBuffer.wrap(bytes).getLong() >>> Byte.SIZE == MAGIC >>> Byte.SIZE;
   }
 
-  /** Writes a state, in memory that does not depend on its size; does not close the stream. */
+  /**
+   * Encrypts a state and writes it to the stream one block at a time. Does not close the stream.
+   */
   public void write(View state, OutputStream stream) throws IOException {
     DataOutputStream out = new DataOutputStream(stream);
     out.writeLong(MAGIC);
@@ -97,15 +104,16 @@ public final class SealedState {
     block.reset();
   }
 
-  /** What a block is bound to. */
+  /** Returns the associated data that binds a block to its sequence number and last-block flag. */
   static byte[] context(int number, boolean last) {
     return ByteBuffer.allocate(6).put((byte) 'S').putInt(number).put((byte) (last ? 1 : 0)).array();
   }
 
   /**
-   * Reads a state; does not close the stream.
+   * Reads and decrypts a state. Does not close the stream.
    *
-   * @throws CorruptDataException if it is not whole, naming the place
+   * @throws CorruptDataException if the data is truncated or damaged, or was encrypted with another
+   *     key; the message gives the position
    */
   public View read(InputStream stream) throws IOException {
     List<StoreObject> objects = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.security.MessageDigest;
 import java.util.Base64;
 
 /**
- * The key that a locked manager asks for, in Docker's form: {@code SWMKEY-1-} and 32 bytes in
- * Base64 without padding.
+ * The key that is needed to start a locked manager. Its text form is the same as Docker's, namely
+ * {@code SWMKEY-1-} followed by 32 bytes in Base64 without padding.
  */
 public final class UnlockKey {
   private static final String PREFIX = "SWMKEY-1-";
@@ -19,16 +19,16 @@ public final class UnlockKey {
     this.bytes = bytes;
   }
 
-  /** A new key. */
+  /** Generates a random key. */
   public static UnlockKey create(Chance secure) {
     return new UnlockKey(KeyRing.randomKey(secure));
   }
 
   /**
-   * Reads the text form.
+   * Parses the text form of a key.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if it is not a key; the message does not repeat
-   *     it
+   * @throws io.swarm4j.model.InvalidSpecException if the text is not a valid key; the message does
+   *     not contain the text
    */
   public static UnlockKey parse(String text) {
     byte[] bytes = new byte[0];
@@ -46,12 +46,12 @@ public final class UnlockKey {
     return new UnlockKey(bytes);
   }
 
-  /** A key that is stored as bytes. */
+  /** Creates a key from its raw bytes, as returned by {@link #payload}. */
   public static UnlockKey of(Payload bytes) {
     return of(bytes.bytes());
   }
 
-  /** The same as bytes, which are a secret. */
+  /** Returns the raw bytes of this key, which must be kept secret. */
   public Payload payload() {
     return new Payload(bytes);
   }
@@ -64,7 +64,7 @@ public final class UnlockKey {
     return bytes;
   }
 
-  /** The text form, which is a secret. */
+  /** Returns the text form of this key, which must be kept secret. */
   public String text() {
     return PREFIX + Base64.getEncoder().withoutPadding().encodeToString(bytes);
   }

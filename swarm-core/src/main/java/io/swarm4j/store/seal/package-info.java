@@ -1,7 +1,9 @@
 /**
- * Encryption at rest: data keys, the keys that guard them, and what is sealed with them.
+ * Encryption at rest, including the data keys and the keys that protect them. Start with {@link
+ * io.swarm4j.store.seal.Seal} and {@link io.swarm4j.store.seal.KeyVault}.
  *
- * <p>Programs do not need this package: managers encrypt their data directories by themselves.
+ * <p>Applications do not need this package, because managers encrypt their data directories
+ * automatically.
  */
 @NullMarked
 package io.swarm4j.store.seal;
