@@ -9,17 +9,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Where the managers are, by identity. Thread-safe.
+ * Maps the ids of managers to their network addresses. This class is thread-safe.
  *
- * <p>The group's own configuration knows identities only; so a manager comes back on another
- * address by being put here anew.
+ * <p>The Raft configuration contains only ids, so a manager can return with a different address.
+ * Only its entry in this map needs to be updated.
  */
 public final class AddressBook {
   private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<String>> movers = new CopyOnWriteArrayList<>();
 
-  /** Sets the address of a member; connections to its former address are given up. */
+  /** Sets the address of a member. Connections to the member's previous address are closed. */
   public void put(String member, InetSocketAddress address) {
     InetSocketAddress former = addresses.put(member, address);
     if (!address.equals(former)) {
@@ -30,23 +30,29 @@ public final class AddressBook {
     }
   }
 
-  /** The address of a member, if it is known. */
+  /** Returns the address of a member, or an empty optional if it is unknown. */
   public Optional<InetSocketAddress> find(String member) {
     return Optional.ofNullable(addresses.get(member));
   }
 
-  /** All that are known. */
+  /** Returns a copy of all known addresses, by member id. */
   public Map<String, InetSocketAddress> all() {
     return Map.copyOf(addresses);
   }
 
-  /** Tells of each member whose address is replaced; returns what ends that. */
+  /**
+   * Registers a listener that receives the id of each member whose address is replaced. Returns an
+   * action that unregisters the listener.
+   */
   Runnable onMove(Consumer<String> listener) {
     movers.add(listener);
     return () -> movers.remove(listener);
   }
 
-  /** Has a task run after each change; returns what ends that. */
+  /**
+   * Registers a listener that runs whenever an address is added or replaced. Returns an action that
+   * unregisters the listener.
+   */
   Runnable onChange(Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);

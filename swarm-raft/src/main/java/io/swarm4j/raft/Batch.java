@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How several entries of the store make up one entry of the Raft log: each after its length. */
+/**
+ * Encodes several entries of the store as one Raft log entry. Each store entry is preceded by its
+ * length.
+ */
 final class Batch {
   private static final RecordCodec CODEC = RecordCodec.create();
 

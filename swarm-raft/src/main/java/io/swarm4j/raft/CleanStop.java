@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Records at a clean stop where a group's log ends, and checksums of the files that have none.
- * Without it, a log that was cut short looks like one whose last write was interrupted.
+ * Records where a Raft log ends when a manager shuts down cleanly, together with checksums of the
+ * Ratis files that have none. Without this record, a truncated log would look like a log whose last
+ * write was interrupted.
  *
- * <p>The record holds until the next start. It is kept in the folder that every version empties
- * then, so that a version which does not know it leaves no stale one.
+ * <p>The record is valid until the next start. It is stored in the directory that every version
+ * empties at startup, so a version that does not know the record cannot leave a stale copy.
  */
 final class CleanStop {
 
@@ -29,7 +30,7 @@ final class CleanStop {
     return group.resolve("tmp").resolve("clean-stop");
   }
 
-  /** To be called once Ratis has closed the log. */
+  /** Writes the record of a clean shutdown. Call this method after Ratis has closed the log. */
   static void write(Path group) throws IOException {
     FileTrees.sync(group.resolve(LogFiles.ENTRIES));
     LogFiles.End end = LogFiles.of(group).end();
@@ -42,7 +43,7 @@ final class CleanStop {
     SafeFile.syncDirectory(group);
   }
 
-  /** To be called before Ratis changes the log. */
+  /** Deletes the record of a clean shutdown. Call this method before Ratis modifies the log. */
   static void delete(Path group) throws IOException {
     if (Files.deleteIfExists(file(group))) {
       SafeFile.syncDirectory(group.resolve("tmp"));
@@ -50,9 +51,10 @@ final class CleanStop {
   }
 
   /**
-   * Compares a group's files with the record, if there is one.
+   * Checks a Raft group's files against the record of the last clean shutdown, if there is one.
    *
-   * @throws CorruptDataException if entries are lost or a file has changed, naming it
+   * @throws CorruptDataException if entries are missing or a file has changed; the message names
+   *     the file
    */
   static void verify(Path group, LogFiles.End now) throws IOException {
     Path file = file(group);

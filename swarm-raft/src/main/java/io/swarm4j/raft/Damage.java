@@ -7,7 +7,10 @@ import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.jspecify.annotations.Nullable;
 
-/** Says what to do about a damaged file of the log. */
+/**
+ * Creates the exceptions for damaged, missing or unknown files of a Raft log, with messages that
+ * say what to do.
+ */
 final class Damage {
 
   private Damage() {}
@@ -37,7 +40,10 @@ final class Damage {
             + " it was renamed, start the version that wrote it, or move it out of the directory");
   }
 
-  /** Whether Ratis reports what a damaged file leads to; null if not. */
+  /**
+   * Returns an exception for a damaged log if Ratis reported a checksum error or a corrupted file
+   * in {@code failed} or its causes. Otherwise returns null.
+   */
   static @Nullable CorruptDataException in(Path directory, Throwable failed) {
     for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
       if (cause instanceof ChecksumException || cause instanceof CorruptedFileException) {

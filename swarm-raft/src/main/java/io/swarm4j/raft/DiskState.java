@@ -27,8 +27,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 
 /**
- * What the directory of a manager that does not run holds: snapshot and all entries behind it,
- * those included that the manager does not know to be committed. Reads only.
+ * The state in the directory of a stopped manager. It consists of the snapshot and all later log
+ * entries, including entries that the manager does not know to be committed. Reading it does not
+ * modify the log.
  */
 final class DiskState {
   private final Path directory;
@@ -50,11 +51,11 @@ final class DiskState {
   }
 
   /**
-   * Reads a directory.
+   * Reads the state from a manager's directory.
    *
-   * @throws NotFoundException if it is not a manager's
+   * @throws NotFoundException if the directory does not belong to a manager
    * @throws ConflictException if the manager is running
-   * @throws CorruptDataException if a file is damaged, naming it
+   * @throws CorruptDataException if a file is damaged; the message names the file
    */
   static DiskState read(Path directory, KeyRing keys) {
     HostGuard.raise();
@@ -72,7 +73,7 @@ final class DiskState {
     return member;
   }
 
-  /** Identities of all managers that the newest configuration names. */
+  /** Returns the ids of the managers in the newest Raft configuration. */
   List<String> members() {
     return List.copyOf(members);
   }
@@ -81,12 +82,15 @@ final class DiskState {
     return state;
   }
 
-  /** The last entry, be it in the log or in the snapshot. Raft compares logs by it. */
+  /**
+   * Returns the term and index of the last entry in the log or the snapshot. Raft uses this value
+   * to decide which of two logs is more up to date.
+   */
   TermIndex last() {
     return last;
   }
 
-  /** Term of the very first entry, while it is in the log. */
+  /** Returns the term of the entry at index 0, or 0 if that entry is no longer in the log. */
   long firstTerm() {
     return firstTerm;
   }
@@ -138,7 +142,7 @@ final class DiskState {
     if (entry.getIndex() == 0) {
       firstTerm = entry.getTerm();
     }
-    // Behind a snapshot that a later leader has sent, entries of an earlier term may be left.
+    // Entries of an earlier term can remain in the log after a later leader has sent a snapshot.
     if (entry.getIndex() <= last.getIndex() || entry.getTerm() < last.getTerm()) {
       return;
     }

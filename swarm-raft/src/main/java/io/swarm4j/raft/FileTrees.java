@@ -10,12 +10,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lists, syncs and deletes folders. */
+/** Lists, syncs and deletes directory trees. */
 final class FileTrees {
 
   private FileTrees() {}
 
-  /** What is in a folder, in order, without hidden files; nothing if there is no such folder. */
+  /**
+   * Returns the sorted contents of a directory, except hidden files and {@code lost+found}. Returns
+   * an empty list if the directory does not exist.
+   */
   static List<Path> list(Path folder) throws IOException {
     if (Files.notExists(folder) || Files.isRegularFile(folder)) {
       return List.of();
@@ -32,7 +35,7 @@ final class FileTrees {
     return String.valueOf(file.getFileName());
   }
 
-  /** Forces a folder with all that is in it to the disk. */
+  /** Syncs a directory and all its contents to disk, recursively. */
   static void sync(Path folder) throws IOException {
     for (Path file : list(folder)) {
       if (Files.isDirectory(file)) {

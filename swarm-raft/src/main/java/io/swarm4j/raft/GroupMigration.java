@@ -24,11 +24,13 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Offline migration of an embedded swarm's state to a new Raft group with other managers.
+ * Migrates the state of a stopped embedded swarm to a new Raft group with a different set of
+ * managers.
  *
- * <p>All is made in a folder beside, and renaming that is the step from the old group to the new
- * one; what comes after is done at the next start if it is interrupted. The former managers'
- * folders are kept under a name that ends in {@code .superseded}.
+ * <p>The new managers' directories are prepared in a temporary directory, and the atomic rename of
+ * that directory commits the migration. If the remaining steps are interrupted, the next start
+ * completes them. The directories of the previous managers are kept under names that end in {@code
+ * .superseded}.
  */
 final class GroupMigration {
   private static final String UNFINISHED = "managers.tmp";
@@ -41,7 +43,7 @@ final class GroupMigration {
     this.directory = directory;
   }
 
-  /** The managers whose logs are in the swarm's directory, by identity. */
+  /** Returns the managers that have a log in the swarm's directory, by id. */
   Map<String, MemberFile> members() {
     Map<String, MemberFile> found = new TreeMap<>();
     if (!Files.isDirectory(directory)) {
@@ -63,23 +65,30 @@ final class GroupMigration {
     return found;
   }
 
-  /** The directory can also have folders of the application, even with a file named member. */
+  /**
+   * Checks whether a subdirectory belongs to a manager. The swarm's directory may also contain
+   * subdirectories of the application, even with a file named {@code member}.
+   */
   private static boolean isOfAManager(Path folder) throws IOException {
     return KeyVault.isIn(folder)
         || (Files.isReadable(folder)
             && FileTrees.list(folder).stream().anyMatch(LogFiles::isGroupWithVotes));
   }
 
-  /** Whether a manager was stopped before it first began: it has keys, but no log. */
+  /**
+   * Returns whether a manager has data keys but no log, which means that it was stopped before its
+   * first start completed.
+   */
   boolean neverBegan(String manager) {
     Path own = directory.resolve(manager);
     return KeyVault.isIn(own) && MemberFile.read(own).isEmpty();
   }
 
   /**
-   * The newest state that these managers may have confirmed.
+   * Returns the state of the manager with the most up-to-date log, which includes every change that
+   * the managers may have committed.
    *
-   * @throws ConflictException if too few of them are there to know
+   * @throws ConflictException if the directories of fewer than a majority of the managers exist
    */
   View newestState(Map<String, MemberFile> found) {
     Map<String, MemberFile> members = ofPresentGroup(found);
@@ -112,10 +121,10 @@ final class GroupMigration {
   }
 
   /**
-   * Leaves out the managers of a group that another one has replaced: terms and indexes of
-   * different groups cannot be compared.
+   * Returns only the managers of the current Raft group, omitting those of groups that have been
+   * replaced. The terms and indexes of different groups are not comparable.
    *
-   * @throws ConflictException if it is not known which group is the later one
+   * @throws ConflictException if the current group cannot be determined
    */
   private Map<String, MemberFile> ofPresentGroup(Map<String, MemberFile> found) {
     Map<String, MemberFile> present = new TreeMap<>(found);
@@ -145,7 +154,7 @@ final class GroupMigration {
     return DiskState.read(own, KeyVault.open(own, null).ring());
   }
 
-  /** Makes a group of these managers, each with that state. */
+  /** Creates a new Raft group of the given managers, each of which starts with the given state. */
   void begin(List<String> managers, View state, Time time) {
     Chance chance = Chance.secure();
     Path workshop = directory.resolve(UNFINISHED);
@@ -170,7 +179,8 @@ final class GroupMigration {
   }
 
   /**
-   * Puts the new managers' folders in the place of the old ones, where that is still to be done.
+   * Completes a committed migration by replacing the old managers' directories with the new ones.
+   * Does nothing if no migration is pending.
    */
   void finish() {
     Path next = directory.resolve(NEXT);
@@ -188,7 +198,7 @@ final class GroupMigration {
       for (String manager : ready.keySet()) {
         Path place = directory.resolve(manager);
         if (Files.exists(place)) {
-          setAside(place); // of a manager that never began
+          setAside(place); // The directory is left from a manager that never started.
         }
         Files.move(next.resolve(manager), place);
       }

@@ -7,22 +7,28 @@ import java.util.function.BiPredicate;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** The managers of one JVM, by identity: the way they reach each other. Thread-safe. */
+/**
+ * An in-memory network through which the managers in one JVM reach each other by id. This class is
+ * thread-safe.
+ */
 public class JvmNetwork {
   private final Map<String, RaftServer> servers = new ConcurrentHashMap<>();
   private final BiPredicate<String, String> carries;
 
-  /** A network without members. */
+  /** Creates a network without members. */
   public JvmNetwork() {
     this((from, to) -> true);
   }
 
-  /** One in which a call arrives only if {@code carries} says so of its two ends. */
+  /**
+   * Creates a network that delivers a call only if {@code carries} accepts the ids of its sender
+   * and receiver.
+   */
   JvmNetwork(BiPredicate<String, String> carries) {
     this.carries = carries;
   }
 
-  /** The network as the transport uses it. */
+  /** Returns the interface through which the in-process transport uses this network. */
   JvmServers registry() {
     return new JvmServers() {
       @Override
@@ -46,7 +52,10 @@ public class JvmNetwork {
     servers.remove(id, server);
   }
 
-  /** The server of a member, as another one reaches it; null if it can not. */
+  /**
+   * Returns the server of member {@code to}, or null if it is not running or is unreachable from
+   * member {@code from}.
+   */
   @Nullable RaftServer reach(String from, String to) {
     return carries.test(from, to) ? servers.get(to) : null;
   }

@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 
-/** The logs of managers that run in one JVM and talk to each other there. */
+/** Creates the Raft logs of managers that run in one JVM and communicate through direct calls. */
 public final class JvmRaftLogs implements ReplicatedLogs {
 
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory. This constructor is called by {@link java.util.ServiceLoader}. */
   public JvmRaftLogs() {}
 
   @Override
@@ -69,7 +69,9 @@ public final class JvmRaftLogs implements ReplicatedLogs {
                   .id(manager)
                   .group(group)
                   .directory(own)
-                  .founders(managers) // of those that begin; others know theirs
+                  // Only a manager without a log uses this list. The others have stored their
+                  // founders.
+                  .founders(managers)
                   .transport(new RaftTransport.InJvm(network))
                   .timing(RaftTiming.IN_PROCESS)
                   .keys(vault)
@@ -80,7 +82,7 @@ public final class JvmRaftLogs implements ReplicatedLogs {
     return logs;
   }
 
-  /** The keys of the manager that knows of most. */
+  /** Returns the key ring of the manager that has the newest data key. */
   private static KeyRing newest(List<RaftLog> logs) {
     return logs.stream()
         .map(RaftLog::keys)
@@ -89,8 +91,8 @@ public final class JvmRaftLogs implements ReplicatedLogs {
   }
 
   /**
-   * Whether the managers of a previous incarnation of the swarm are there, the same and all of
-   * them. Some may have been stopped before they began for the first time, and do so now.
+   * Returns whether the directory contains exactly the requested managers, all in the same Raft
+   * group. A manager that was stopped before its first start counts as present, and starts now.
    */
   private static boolean areThose(
       GroupMigration migration, Map<String, MemberFile> members, List<String> managers) {

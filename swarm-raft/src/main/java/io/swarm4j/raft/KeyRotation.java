@@ -7,11 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Rotation of the data key through the log: an entry of its own kind holds the new key, encrypted
- * under the one before. Not thread-safe.
+ * Rotates the data key through the Raft log. A special log entry carries the new key, encrypted
+ * with the previous key. This class is not thread-safe.
  */
 final class KeyRotation {
-  /** First byte of such an entry; others begin with the version of a seal. */
+  /**
+   * The first byte of a key rotation entry. Other entries start with the version byte of {@link
+   * Seal}.
+   */
   private static final byte MARK = 'K';
 
   private static final byte[] CONTEXT = {MARK};
@@ -19,7 +22,7 @@ final class KeyRotation {
   private final KeyVault vault;
   private final Seal seal;
 
-  /** Index of the last entry that may need an older key than the newest. */
+  /** Index of the last log entry that may be encrypted with a key older than the newest key. */
   private long lastOld = -1;
 
   KeyRotation(KeyVault vault, Seal seal) {
@@ -27,7 +30,7 @@ final class KeyRotation {
     this.seal = seal;
   }
 
-  /** The entry that puts the newest key of a ring in force. */
+  /** Creates the log entry that activates the newest key of {@code next}. */
   static Proposal proposal(Seal seal, KeyRing next) {
     byte[] sealed = seal.seal(next.newestOnly().toBytes(), CONTEXT);
     byte[] entry = ByteBuffer.allocate(1 + sealed.length).put(MARK).put(sealed).array();
@@ -38,37 +41,49 @@ final class KeyRotation {
     return entry.hasRemaining() && entry.get(entry.position()) == MARK;
   }
 
-  /** A ring with the key of such an entry alone. */
+  /** Decrypts a key rotation entry, and returns a ring that contains only the new key. */
   static KeyRing keyIn(ByteBuffer entry, Seal seal) {
     return KeyRing.parse(seal.open(entry.slice().position(1), CONTEXT));
   }
 
-  /** Puts the key of an entry in force, on disk first; returns whether it was the next one. */
+  /**
+   * Saves the key from a key rotation entry to disk, and then activates it. Returns false, without
+   * changing the keys, if the key does not directly follow the current newest key.
+   */
   boolean apply(ByteBuffer entry, long index) {
     lastOld = index;
     KeyRing next = keyIn(entry, seal);
     KeyRing present = vault.ring();
     if (next.newest() != present.newest() + 1) {
-      return false; // it is in force already, or came too late
+      return false; // The key is already active, or a concurrent rotation came first.
     }
     vault.store(present.and(next));
     seal.use(vault.ring());
     return true;
   }
 
-  /** Notes with which key an entry was encrypted. */
+  /**
+   * Records the index of an applied entry if it was encrypted with an old key, so that the key is
+   * retained.
+   */
   void applied(ByteBuffer entry, long index) {
     if (Seal.dataKey(entry) < vault.ring().newest()) {
       lastOld = index;
     }
   }
 
-  /** A state up to an entry was read; it is not known which keys the entries before it need. */
+  /**
+   * Records that a snapshot up to {@code index} was loaded. Entries up to that index are assumed to
+   * need old keys, because their keys are unknown.
+   */
   void restored(long index) {
     lastOld = index;
   }
 
-  /** Entries before the given one are no longer in the log. */
+  /**
+   * Deletes the old keys if no remaining entry needs them. Called after the entries before {@code
+   * firstIndex} have been removed from the log.
+   */
   void compacted(long firstIndex) {
     if (firstIndex > lastOld) {
       vault.store(vault.ring().newestOnly());

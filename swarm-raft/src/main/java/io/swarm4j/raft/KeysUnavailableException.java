@@ -2,7 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.UnavailableException;
 
-/** The data keys that a manager has missed could not be fetched; a later try may succeed. */
+/** Thrown when a manager cannot fetch the data keys that it is missing. A retry may succeed. */
 final class KeysUnavailableException extends UnavailableException {
   private static final long serialVersionUID = 1;
 

@@ -22,15 +22,16 @@ import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one Raft group in a manager's directory, verified to be known and complete.
+ * The files of one Raft group in a manager's directory, after checking that none is unknown,
+ * missing or damaged.
  *
- * <p>Ratis skips files that it does not know, and formats a folder that lacks its metadata; either
- * would turn a damaged log into an empty one.
+ * <p>Ratis ignores unknown files, and formats a directory that has no metadata. Either behaviour
+ * would silently turn a damaged log into an empty log.
  *
- * @param snapshot the newest one; null if there is none
- * @param segments in order
- * @param configuration the last entry with members that was applied; null if there is none
- * @param end the last entry that can be read
+ * @param snapshot the newest snapshot, or null if there is none
+ * @param segments the log segments, in index order
+ * @param configuration the last applied configuration entry, or null if there is none
+ * @param end the last readable entry
  */
 record LogFiles(
     @Nullable Path snapshot,
@@ -44,7 +45,10 @@ record LogFiles(
   static final String CONFIGURATION = VOTES + ".conf";
   private static final String CHECKSUM = ".md5";
 
-  /** Where Ratis keeps the former snapshots while it installs one that has arrived. */
+  /**
+   * Name prefix of the directory to which Ratis moves the previous snapshots while it installs a
+   * received snapshot.
+   */
   private static final String REPLACED = SNAPSHOTS + ".tmp";
 
   private static final Pattern IN_GROUP =
@@ -56,17 +60,19 @@ record LogFiles(
       Pattern.compile("snapshot\\.\\d{1,18}_\\d{1,18}(\\.md5)?(\\.tmp)?");
 
   /**
-   * Where a log ends.
+   * The position of the last entry of a log.
    *
-   * @param index -1 if it has no entry
-   * @param file the segment or snapshot with that entry, within the group's folder
+   * @param index the index of the last entry, or -1 if the log is empty
+   * @param file the segment or snapshot that contains that entry, relative to the group's directory
    */
   record End(long index, String file) {}
 
   /**
-   * Lists and reads the folder of a member that has been started before. Changes nothing.
+   * Lists and verifies the group directory of a member that has been started before. Does not
+   * modify any file.
    *
-   * @throws CorruptDataException if a file is unknown, missing or damaged, naming it
+   * @throws CorruptDataException if a file is unknown, missing or damaged; the message names the
+   *     file
    */
   static LogFiles of(Path group) throws IOException {
     Path entries = group.resolve(ENTRIES);
@@ -80,7 +86,9 @@ record LogFiles(
     Path empty = null;
     for (Path file : known(entries, IN_ENTRIES)) {
       if (FileTrees.name(file).startsWith("log_inprogress") && Files.size(file) == 0) {
-        empty = file; // as a crash may leave it; Ratis would delete it at sight
+        // A crash can leave an empty open segment. It is skipped because Ratis would delete it on
+        // reading.
+        empty = file;
       } else if (FileTrees.name(file).startsWith("log_")) {
         segments.add(LogSegmentPath.matchLogSegment(file));
       }
@@ -103,7 +111,10 @@ record LogFiles(
     return files;
   }
 
-  /** Whether Ratis has begun to use a folder for a group. */
+  /**
+   * Returns whether Ratis has initialized the directory for a Raft group, by checking for the file
+   * that stores the term and vote.
+   */
   static boolean isGroupWithVotes(Path folder) {
     return Files.exists(folder.resolve(ENTRIES).resolve(VOTES));
   }
@@ -121,7 +132,10 @@ record LogFiles(
     }
   }
 
-  /** Ratis takes a closed segment that is cut short with a warning, and deletes an empty one. */
+  /**
+   * Reads all segments to find the last entry, and rejects truncated closed segments. Ratis itself
+   * only logs a warning for a truncated segment, and deletes an empty segment.
+   */
   private static End end(Path group, @Nullable Path snapshot, List<LogSegmentPath> segments) {
     End end =
         snapshot == null
@@ -140,7 +154,10 @@ record LogFiles(
     return end;
   }
 
-  /** Of log_FIRST-LAST, or of log_inprogress_FIRST. */
+  /**
+   * Parses the indexes in a segment's file name. Returns two numbers for {@code log_FIRST-LAST},
+   * and one for {@code log_inprogress_FIRST}.
+   */
   private static long[] bounds(LogSegmentPath segment) {
     return Stream.of(FileTrees.name(segment.getPath()).replaceFirst("\\D+", "").split("-", -1))
         .mapToLong(Long::parseLong)
@@ -148,9 +165,9 @@ record LogFiles(
   }
 
   /**
-   * Reads the entries of a segment, and returns their number.
+   * Passes each entry of a segment to {@code entries}, and returns the number of entries.
    *
-   * @throws CorruptDataException if it is damaged, naming it
+   * @throws CorruptDataException if the segment is damaged; the message names the file
    */
   static int read(LogSegmentPath segment, Consumer<LogEntryProto> entries) {
     try {
@@ -166,7 +183,10 @@ record LogFiles(
     }
   }
 
-  /** Whether a group's folder has more than what Ratis writes before its first vote or entry. */
+  /**
+   * Returns whether a group's directory contains more than the metadata file that Ratis writes
+   * before its first vote or entry.
+   */
   static boolean holdsData(Path group) throws IOException {
     for (Path part : FileTrees.list(group)) {
       for (Path file : FileTrees.list(part)) {
@@ -178,7 +198,10 @@ record LogFiles(
     return false;
   }
 
-  /** Undoes the installation of a snapshot that ended between its two renames. */
+  /**
+   * Moves the previous snapshots back if the installation of a snapshot was interrupted between
+   * Ratis's two directory renames.
+   */
   static void restoreSnapshots(Path group) throws IOException {
     Path inForce = snapshotFolder(group);
     if (!inForce.endsWith(SNAPSHOTS)) {
@@ -206,7 +229,10 @@ record LogFiles(
     return files;
   }
 
-  /** A checksum without its snapshot shows that one is missing, unless there is a later one. */
+  /**
+   * Returns the newest snapshot in a directory, or null if there is none. Throws an exception if
+   * the newest checksum file has no snapshot, because that snapshot has been lost.
+   */
   private static @Nullable Path newestSnapshot(Path folder) throws IOException {
     Path newest =
         known(folder, IN_SNAPSHOTS).stream()
@@ -221,7 +247,10 @@ record LogFiles(
     return newest;
   }
 
-  /** The last entry that is part of a snapshot. */
+  /**
+   * Returns the term and index of the last entry that a snapshot includes, as given by its file
+   * name.
+   */
   static TermIndex lastEntryOf(Path snapshot) {
     return SimpleStateMachineStorage.getTermIndexFromSnapshotFile(snapshot.toFile());
   }
@@ -251,7 +280,7 @@ record LogFiles(
       }
       next = Math.max(next, bounds[1] + 1);
     }
-    // Without a term it has come with a snapshot, which may never have been installed.
+    // A configuration without a term arrived with a snapshot, which may never have been installed.
     if (configuration != null && configuration.getTerm() > 0 && configuration.getIndex() >= next) {
       throw missingEntries(group, next, configuration.getIndex());
     }

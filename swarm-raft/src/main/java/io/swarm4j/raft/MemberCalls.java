@@ -14,8 +14,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Ends calls of a former manager, with the next message: connections between managers stay open for
- * as long as both run.
+ * A gRPC interceptor that closes a call at its next message if the caller is no longer a manager.
+ * Checking at connection time is not enough, because connections between managers stay open for as
+ * long as both are running.
  */
 record MemberCalls(Function<X509Certificate, BooleanSupplier> standing)
     implements ServerInterceptor {

@@ -21,31 +21,38 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Says whose log a directory holds: the manager's identity, its group, and the group's founders if
- * it is one of them, and the feature level of its state, each on a line.
+ * The {@code member} file, which identifies the owner of a manager's log directory. Each component
+ * is stored on its own line.
  *
- * @param id the manager
- * @param group its group
- * @param founders the managers that made up the group at first; a founder that was stopped before
- *     its first entry has to know them
- * @param featureLevel what reads the log must know: see {@link FeatureLevel}
+ * @param id the id of the manager
+ * @param group the id of the manager's Raft group
+ * @param founders the initial members of the group if this manager is one of them, or otherwise
+ *     empty; a founder needs the list if it was stopped before its first entry
+ * @param featureLevel the {@link FeatureLevel} that a version must support to read the log
  */
 record MemberFile(String id, UUID group, List<String> founders, int featureLevel) {
   private static final String NAME = "member";
 
-  /** What a first start that was cut short leaves, besides an empty group. */
+  /**
+   * Matches the files that an interrupted first start can leave behind, apart from an empty group
+   * directory.
+   */
   private static final Pattern OF_A_NEW_ONE = Pattern.compile("data-keys.*|member\\.tmp");
 
-  /** Of a log that is new. */
+  /** Creates the member file for a new log, at the first feature level. */
   MemberFile(String id, UUID group, List<String> founders) {
     this(id, group, founders, FeatureLevel.FIRST);
   }
 
   /**
-   * What a directory says, if it is a manager's at all. The file is written once Ratis has made its
-   * storage, and before that gets a vote or an entry; so neither is there without the other.
+   * Reads the member file of a directory, or returns an empty optional if the directory does not
+   * belong to a manager.
    *
-   * @throws CorruptDataException if it is damaged, or missing beside a log
+   * <p>The file is written after Ratis has created its storage and before the first vote or entry.
+   * A log with data therefore always has a member file, and a member file always has storage.
+   *
+   * @throws CorruptDataException if the file is damaged, or is missing although the directory
+   *     contains a log
    */
   static Optional<MemberFile> read(Path directory) {
     Path file = directory.resolve(NAME);
@@ -83,7 +90,10 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     }
   }
 
-  /** Whether the file is known not to be there; one that cannot be read just now is not missing. */
+  /**
+   * Returns whether the member file definitely does not exist. A file that is temporarily
+   * inaccessible does not count as missing.
+   */
   static boolean isMissing(Path directory) {
     return Files.notExists(directory.resolve(NAME));
   }
@@ -99,7 +109,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
               String.join(" ", founders),
               String.valueOf(featureLevel),
               "");
-      SafeFile.write( // earlier versions read lines by position, so the checksum comes last
+      SafeFile.write( // Earlier versions read the lines by position, so the checksum comes last.
           directory.resolve(NAME),
           (text + TextChecksum.line(text)).getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
@@ -115,11 +125,12 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
   }
 
   /**
-   * Verifies that a directory is this manager's, or new. Changes nothing.
+   * Checks that a directory either belongs to this manager or is new. Does not modify any file.
    *
-   * @return what the directory says, with the founders of its first time; empty if it is new
-   * @throws ConflictException if it belongs to another manager or group
-   * @throws NewerDataException if only a newer version reads it
+   * @return the stored member file, which has the original founders, or an empty optional if the
+   *     directory is new
+   * @throws ConflictException if the directory belongs to another manager or group
+   * @throws NewerDataException if only a newer version can read the directory
    */
   Optional<MemberFile> verify(Path directory) throws IOException {
     Optional<MemberFile> found = read(directory);
@@ -151,7 +162,10 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     return found;
   }
 
-  /** Notes the feature level of the state, unless the directory says so already. */
+  /**
+   * Raises the feature level in the directory's member file to {@code level}, unless it is already
+   * at least that high.
+   */
   static void reached(Path directory, int level) {
     read(directory)
         .filter(present -> present.featureLevel < level)

@@ -18,12 +18,13 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves identities of members to their current addresses, where Ratis dials {@code
- * swarm4j:///group/member?from=caller}.
+ * A gRPC name resolver that maps member ids to their current addresses. Ratis connects to targets
+ * of the form {@code swarm4j:///group/member?from=caller}.
  *
- * <p>gRPC keeps its resolvers per JVM, so this is one for all groups; it holds the address books of
- * the logs that are open. Several members of a group may share a JVM, so the caller's book comes
- * first. An address from a stored configuration names another caller or none.
+ * <p>gRPC registers resolvers per JVM, so a single instance serves all groups and holds the address
+ * books of all open logs. Several members of a group may share a JVM, so the caller's own address
+ * book is searched first. The other books are the fallback, because a target from a stored
+ * configuration may name another caller or none.
  */
 final class MemberResolver extends NameResolverProvider {
   private static final String SCHEME = "swarm4j";
@@ -40,12 +41,15 @@ final class MemberResolver extends NameResolverProvider {
 
   private MemberResolver() {}
 
-  /** What a member's address is called in the configuration of a group. */
+  /** Returns the gRPC target that serves as a member's address in the Raft configuration. */
   static String target(String group, String member, String caller) {
     return SCHEME + ":///" + group + "/" + member + "?" + FROM + caller;
   }
 
-  /** Resolves the members of a group by the book of one of them; returns what ends that. */
+  /**
+   * Registers the address book of member {@code owner} for resolving the members of a group.
+   * Returns an action that unregisters the book.
+   */
   static Runnable use(String group, String owner, AddressBook addresses) {
     Book book = new Book(owner, addresses);
     INSTANCE.books.computeIfAbsent(group, first -> new CopyOnWriteArrayList<>()).add(book);
@@ -100,7 +104,10 @@ final class MemberResolver extends NameResolverProvider {
           .map(Book::addresses);
     }
 
-    /** The host name that TLS checks the other side's certificate against. */
+    /**
+     * Returns the member id, which TLS uses as the host name when it verifies the peer's
+     * certificate.
+     */
     @Override
     public String getServiceAuthority() {
       return member;

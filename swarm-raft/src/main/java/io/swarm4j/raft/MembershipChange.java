@@ -7,16 +7,20 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A change of one member, checked against what it would leave.
+ * A validated addition or removal of one member of the Raft group.
  *
- * <p>Rule of Docker: of the members that are left, a majority must be in reach.
+ * <p>As in Docker, a member can only be removed if a majority of the remaining members is
+ * reachable.
  *
- * @param members identities of all members afterwards
- * @param member the one that comes or goes
+ * @param members the ids of all members after the change
+ * @param member the id of the member that is added or removed
  */
 record MembershipChange(List<String> members, String member) {
 
-  /** The change that adds a member; none if it is there already. */
+  /**
+   * Returns the change that adds a member. If the member is already in the group, the member list
+   * is unchanged.
+   */
   static MembershipChange adding(List<RaftMember> present, String member) {
     List<String> members = new ArrayList<>(present.stream().map(RaftMember::id).toList());
     if (!members.contains(member)) {
@@ -26,10 +30,11 @@ record MembershipChange(List<String> members, String member) {
   }
 
   /**
-   * The change that removes a member.
+   * Returns the change that removes a member.
    *
    * @throws NotFoundException if there is no such member
-   * @throws ConflictException if the members that are left could not commit anything
+   * @throws ConflictException if no member would remain, or the reachable remaining members would
+   *     not be a quorum
    */
   static MembershipChange removing(List<RaftMember> present, String member) {
     List<RaftMember> left = present.stream().filter(one -> !one.id().equals(member)).toList();

@@ -13,13 +13,14 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The metrics of Ratis, switched off: nothing reads them, and its own implementation costs a timer
- * or more at every step of every entry. Found by Ratis as a service.
+ * A no-op implementation of Ratis's metrics, which Ratis finds through the service loader. Nothing
+ * reads those metrics, and Ratis's own implementation updates at least one timer at every
+ * processing step of every entry.
  */
 public final class NoMetrics extends MetricRegistries {
   private static final Timekeeper.Context NO_TIME = () -> 0;
 
-  /** For the service loader. */
+  /** Creates the registry. This constructor is called by the service loader. */
   public NoMetrics() {}
 
   @Override

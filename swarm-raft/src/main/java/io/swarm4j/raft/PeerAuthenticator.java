@@ -19,12 +19,15 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /**
- * Authenticates other managers on the Raft port by mutual TLS: verifies the certificate of each new
- * connection, and its owner's membership for each message.
+ * Authenticates other managers on the Raft port with mutual TLS. It verifies the certificate of
+ * each new connection, and checks for each message that the sender is still a manager.
  */
 record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
 
-  /** TLS 1.3 allows no ticket for over a week, so the JDK gives none, and no session is resumed. */
+  /**
+   * A session timeout that disables session resumption. TLS 1.3 limits the lifetime of tickets to
+   * one week, so the JDK issues no tickets with a longer timeout.
+   */
   private static final Duration WITHOUT_TICKETS = Duration.ofDays(8);
 
   @Override
@@ -49,9 +52,9 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
   }
 
   /**
-   * Takes no earlier session up again, because its certificate would not be checked: the tickets
-   * for that, which BoringSSL gives out with TLS 1.3 whatever it is told, are void with the next
-   * connection.
+   * An SSL context that forces a full handshake for every connection, because a resumed session
+   * would skip the certificate check. BoringSSL always issues session tickets with TLS 1.3, so this
+   * context invalidates them by replacing the ticket keys for each new connection.
    */
   private static final class FullHandshakes extends DelegatingSslContext {
     private final OpenSslSessionContext sessions;

@@ -6,8 +6,11 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** Entries on their way into the log; the leader applies the objects themselves, unencoded. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+/**
+ * A batch of store entries that is submitted to Ratis in encrypted form. The entry objects are
+ * included, so that the leader can apply them without decoding.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record Proposal(List<LogEntry> entries, byte[] sealed) implements Message {
 
   @Override

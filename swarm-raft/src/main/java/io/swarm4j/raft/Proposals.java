@@ -14,29 +14,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries that wait for their turn: a lone one is sent at once, what is queued while others are in
- * flight travels together in the next.
+ * Queues and batches the entries that the leader proposes to Raft. An entry is sent immediately if
+ * nothing is in flight. Entries that are queued in the meantime are sent together in the next
+ * batch.
  *
- * <p>Entries keep their order. Once one fails, so do all behind it, until leadership is gained
- * again: they build on each other. Thread-safe; no lock is held while anyone else is called, and
- * one thread sends at a time.
+ * <p>Entries keep their order. Each entry builds on the previous entry, so after one fails, all
+ * later entries fail until leadership is gained again.
+ *
+ * <p>This class is thread-safe. Only one thread sends at a time, and no lock is held during
+ * callbacks.
  */
 final class Proposals {
-  /** Changed objects from which a batch is full. */
+  /** Number of changed objects at which a batch is full. */
   static final int FULL_CHANGES = 200;
 
-  /** Bytes from which a batch is full. */
+  /** Size in bytes at which a batch is full. */
   static final int FULL_BYTES = 3 << 19; // 1.5 MiB
 
-  /** Longest entry, in bytes; what it is wrapped in has room beside it. */
+  /**
+   * Maximum encoded size of one store entry, in bytes. It leaves room for framing and encryption
+   * within Ratis's limit.
+   */
   static final int MAX_LENGTH = RatisSettings.MAX_ENTRY_LENGTH - (1 << 16);
 
-  /** Full batches on their way at the same time; another one waits. */
+  /** Maximum number of batches in flight at the same time. */
   private static final int MAX_IN_FLIGHT = 8;
 
   /**
-   * Bytes on their way from which another batch waits, and bytes in the queue from which further
-   * entries wait as objects, which the state has anyway.
+   * Memory limit for encoded entries, in bytes. Above this many bytes in flight, the next batch
+   * waits. Above this many bytes in the queue, new entries are kept only as objects, which the
+   * state holds anyway, and are encoded again when they are sent.
    */
   private static final long MAX_ENCODED = HeapShare.of(64, FULL_BYTES, 64 << 20);
 
@@ -52,12 +59,12 @@ final class Proposals {
   private long term = -1;
 
   /**
-   * Makes the queue; it refuses all until leadership is gained.
+   * Creates a queue that rejects all entries until {@link #begin} is called.
    *
-   * @param sender appends to the log, in the order of calls; completes with whether the entries
-   *     were accepted. Must not block
-   * @param onFailure told when entries were not accepted although this manager leads: it refuses
-   *     all that come until leadership is gained again. Must not block
+   * @param sender appends a batch to the Raft log in call order, and completes with whether the
+   *     entries were accepted; it must not block
+   * @param onFailure called when entries fail in the current term, after which the queue rejects
+   *     all entries until leadership is gained again; it must not block
    */
   Proposals(Function<Proposal, CompletionStage<Boolean>> sender, Seal seal, Runnable onFailure) {
     this.sender = sender;
@@ -65,12 +72,15 @@ final class Proposals {
     this.seal = seal;
   }
 
-  /** Takes entries of a new leadership. */
+  /**
+   * Starts accepting entries for a new leadership term, and fails any entries that are still
+   * queued.
+   */
   void begin(long newTerm) {
     restart(newTerm, "leadership began anew", null);
   }
 
-  /** Refuses what waits and what comes. */
+  /** Fails all queued entries, and rejects new entries until {@link #begin} is called. */
   void end(String why, @Nullable Throwable cause) {
     restart(-1, why, cause);
   }
@@ -117,7 +127,10 @@ final class Proposals {
     return done;
   }
 
-  /** Its proposer builds on it already, and has to begin anew. */
+  /**
+   * Rejects an oversized entry and stops the queue. The store has already built on that entry, so
+   * it must give up leadership and discard its uncommitted state.
+   */
   private CompletionStage<@Nullable Void> refuse(LogEntry entry, int length) {
     String why =
         String.format(
@@ -148,7 +161,10 @@ final class Proposals {
     }
   }
 
-  /** What is to be sent by the caller, and by no other thread meanwhile; null if nothing. */
+  /**
+   * Removes the next batch from the queue and makes the caller the only sending thread. Returns
+   * null if nothing can be sent now.
+   */
   private synchronized @Nullable Load take() {
     boolean full = queuedChanges >= FULL_CHANGES || queuedBytes >= FULL_BYTES;
     boolean free =
@@ -203,7 +219,7 @@ final class Proposals {
     }
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   private record Waiting(
       LogEntry entry, int length, byte @Nullable [] kept, CompletableFuture<@Nullable Void> done) {
     byte[] bytes() {

@@ -14,7 +14,9 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.jspecify.annotations.Nullable;
 
-/** Says in the words of a swarm what Ratis refuses. */
+/**
+ * Translates the exceptions of Ratis into Swarm4J exceptions with messages that users understand.
+ */
 final class RaftFailures {
 
   private static final String NO_LEADER =
@@ -23,14 +25,14 @@ final class RaftFailures {
 
   private RaftFailures() {}
 
-  /** Why a request has failed. */
+  /** Translates the failure of a request to Ratis. */
   static SwarmException of(Throwable failed) {
     SwarmException known = explained(failed);
     Throwable root = rootOf(failed);
     return known != null ? known : new UnavailableException(explain(root), root);
   }
 
-  /** Why a member has not started. */
+  /** Translates a failure that prevented a member from starting. */
   static SwarmException ofStart(RaftOptions options, Throwable failed) {
     SwarmException known = explained(failed);
     if (known != null) {
@@ -50,7 +52,7 @@ final class RaftFailures {
         failed);
   }
 
-  /** The reason in a swarm's own words, where there is one. */
+  /** Returns the first {@link SwarmException} in the chain of causes, or null if there is none. */
   private static @Nullable SwarmException explained(Throwable failed) {
     for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
       if (cause instanceof SwarmException known) {
@@ -68,7 +70,10 @@ final class RaftFailures {
     return root;
   }
 
-  /** What a manager that has ended by itself says to all callers afterwards. */
+  /**
+   * Creates the exception that callers receive after a manager has stopped because of a fatal
+   * error.
+   */
   static UnavailableException ended(String manager, Throwable cause) {
     return new UnavailableException(
         "manager "

@@ -27,12 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of a manager that is one of several: an entry is committed once a majority of them has it
- * on disk, encrypted.
+ * The replicated log of one manager, based on Apache Ratis. An entry is committed once a majority
+ * of the managers has stored it on disk, in encrypted form. Commits therefore survive the loss of a
+ * minority of the managers, but stop while no majority is reachable.
  *
- * <p>Managers are added and removed one at a time, while the group works. All methods may be called
- * from any thread; none but {@link #open} and {@link #close} waits. Closing takes up to a second,
- * in which Ratis's log writer ends.
+ * <p>This class owns the running Ratis server, the cipher, and the queue of proposals. Managers are
+ * added and removed one at a time while the group keeps working.
+ *
+ * <p>All methods may be called on any thread. Only {@link #open} and {@link #close} block. Closing
+ * takes up to a second, because it waits for Ratis's log writer to stop. Methods that need the
+ * running server throw {@link UnavailableException} if the log is not open.
  */
 public final class RaftLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
@@ -42,16 +46,22 @@ public final class RaftLog implements ReplicatedLog {
   private final Proposals proposals;
   private final ThreadFactory changes;
 
-  /** Held while a member starts or closes; taken before this object's lock. */
+  /**
+   * The lock that is held while the member starts or closes. It must be acquired before this
+   * object's monitor.
+   */
   private final Object lifeCycle = new Object();
 
   private @Nullable RaftNode node;
   private boolean closed;
 
-  /** The last change of members that was asked for. */
+  /** The most recently requested membership change, which the next change waits for. */
   private CompletableFuture<Void> lastChange = CompletableFuture.completedFuture(null);
 
-  /** Describes the log of a manager; nothing is touched before {@link #open}. */
+  /**
+   * Creates the log of a manager. The log is neither read nor started until {@link #open} is
+   * called.
+   */
   public RaftLog(RaftOptions options) {
     this.options = options;
     this.seal = new Seal(options.keys().ring(), Chance.secure(), this::missingKeys);
@@ -59,25 +69,25 @@ public final class RaftLog implements ReplicatedLog {
     this.changes = options.time().newThreads("swarm-raft-" + options.id() + "-members");
   }
 
-  /** Identity of this manager. */
+  /** Returns the id of this manager. */
   public String id() {
     return options.id();
   }
 
-  /** Identity of the group of managers; a new member needs it. */
+  /** Returns the id of the Raft group, which a new member needs in order to join. */
   public UUID group() {
     return options.group();
   }
 
   /**
-   * The group that a manager's directory belongs to, if it holds a log: a manager that starts again
-   * needs it.
+   * Returns the id of the Raft group that a manager's directory belongs to, or an empty optional if
+   * the directory contains no log. A restarting manager needs this id for its options.
    */
   public static Optional<UUID> groupIn(Path directory) {
     return MemberFile.read(directory).map(MemberFile::group);
   }
 
-  /** The keys that a new member needs. */
+  /** Returns the current data keys, which a new member needs in order to join. */
   public KeyRing keys() {
     return seal.ring();
   }
@@ -97,13 +107,15 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   /**
-   * Adds a data key, which all managers encrypt with from then on. On the leader only.
+   * Generates a new data key, which all managers then use for encryption. Must be called on the
+   * leader.
    *
-   * <p>The key travels through the log, under the key before it; a snapshot follows. The older keys
-   * are forgotten when no entry is left in the log that needs them.
+   * <p>The new key is replicated through the log, encrypted with the previous key, and a snapshot
+   * is taken afterwards. Older keys are deleted when no entry in the log needs them.
    *
-   * @return completes once the key is in force; fails with {@link UnavailableException} if this
-   *     manager does not lead, with {@link ConflictException} if another rotation came first
+   * @return a stage that completes when the key is active; it fails with {@link
+   *     UnavailableException} if this manager is not the leader, or with {@link ConflictException}
+   *     if a concurrent rotation came first
    */
   public CompletionStage<Void> rotateKeys() {
     KeyRing next = seal.ring().withNewKey(Chance.secure());
@@ -120,7 +132,7 @@ public final class RaftLog implements ReplicatedLog {
   /**
    * Does nothing.
    *
-   * @deprecated {@link #open} loads what it needs
+   * @deprecated {@link #open} loads the required classes, so this call is unnecessary
    */
   @Deprecated(since = "0.3.0")
   public static void load() {}
@@ -128,7 +140,7 @@ public final class RaftLog implements ReplicatedLog {
   /**
    * Does nothing.
    *
-   * @deprecated {@link #open} loads what it needs
+   * @deprecated {@link #open} loads the required libraries, so this call is unnecessary
    */
   @Deprecated(since = "0.3.0")
   public static void loadLibraries() {}
@@ -136,15 +148,17 @@ public final class RaftLog implements ReplicatedLog {
   /**
    * Does nothing.
    *
-   * @deprecated a member loads what a leader needs when it is elected
+   * @deprecated a member loads the required classes when it is elected, so this call is unnecessary
    */
   @Deprecated(since = "0.3.0")
   public static void loadToLead(Time time) {}
 
   /**
-   * Starts this member: reads what is on disk and takes part. Does not wait for a leader.
+   * Loads the log from disk and starts participating in the Raft group. Does not wait for a leader
+   * to be elected.
    *
-   * @throws io.swarm4j.store.CorruptDataException if what is on disk is damaged, naming the file
+   * @throws io.swarm4j.store.CorruptDataException if the data on disk is damaged; the message names
+   *     the file
    */
   @Override
   public void open(Replica replica) {
@@ -161,7 +175,10 @@ public final class RaftLog implements ReplicatedLog {
     }
   }
 
-  /** Lets a member that Ratis has closed wait for a leader that adds it, as after its start. */
+  /**
+   * Restarts a member that Ratis has closed because it is not in the group, so that a leader can
+   * still add it.
+   */
   private void reopen(Replica replica) {
     synchronized (lifeCycle) {
       RaftNode ended;
@@ -191,7 +208,10 @@ public final class RaftLog implements ReplicatedLog {
     return node().write(proposal);
   }
 
-  /** Gives up leadership, where there is still any: the store has given up on it. */
+  /**
+   * Steps down if this manager is still the Raft leader. Called after a failed proposal, when the
+   * store no longer acts as the leader.
+   */
   private void standDown() {
     node()
         .transferLeadership(null)
@@ -218,61 +238,67 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   /**
-   * Completes once this member has handed over all that was committed when it was called, which a
-   * linearizable read needs; on any member. A majority answers a message that is sent after this
-   * call. Nothing is written.
+   * Waits asynchronously until this member has delivered every entry that was committed before the
+   * call, as a linearizable read requires. May be called on any member. It takes a round trip to a
+   * majority, but writes nothing.
    *
-   * @return fails with {@link UnavailableException} if there is no leader that a majority confirms
+   * @return a stage that completes when the entries have been delivered, or fails with {@link
+   *     UnavailableException} if there is no leader that a majority confirms
    */
   public CompletionStage<Void> barrier() {
     return node().read();
   }
 
   /**
-   * Why this member cannot write for the time being: its disk hangs. It then gives up the lead if
-   * the others can write, and continues by itself when the disk does. Does not block.
+   * Returns a description of the problem if this member's disk has stalled. A leader with a stalled
+   * disk transfers leadership if the other members can write, and the member resumes automatically
+   * when the disk responds again. Does not block.
    *
-   * @return empty if the disk answers, or the log is not open
+   * @return the description, or an empty optional if the disk is responsive or the log is not open
    */
   public synchronized Optional<String> trouble() {
     return node == null || closed ? Optional.empty() : node.trouble();
   }
 
-  /** Who leads, as far as this member knows. */
+  /** Returns the id of the leader, or an empty optional if this member knows of no leader. */
   public Optional<String> leader() {
     return node().leader();
   }
 
-  /** All members and their standing, as far as this one knows. */
+  /** Returns all members and their status, as far as this member knows. */
   @Override
   public List<RaftMember> members() {
     return node().members();
   }
 
   /**
-   * Adds a member, which must be running with the same group and keys and without founders. On the
-   * leader only.
+   * Adds a member to the group. Must be called on the leader. The new member must already be
+   * running with the same group id and data keys, and with an empty list of founders.
    *
-   * @return completes once the member has caught up and votes; fails with {@link
-   *     UnavailableException} if the member is not in reach
+   * @return a stage that completes when the member has caught up and become a voter, or fails with
+   *     {@link UnavailableException} if the member is unreachable
    */
   public CompletionStage<Void> add(String member) {
     return change(present -> MembershipChange.adding(present, member));
   }
 
   /**
-   * Removes a member. On the leader only; when the leader itself is to go, it hands over leadership
-   * first.
+   * Removes a member from the group. Must be called on the leader. A leader that is asked to remove
+   * itself only transfers leadership, and then fails the stage with {@link UnavailableException},
+   * so the call must be repeated on the new leader.
    *
-   * @return fails with {@link ConflictException} if those that are left and reachable would not be
-   *     a majority, with the numbers, or if it is the last member; with {@link NotFoundException}
-   *     if there is no such member
+   * @return a stage that completes when the member has been removed; it fails with {@link
+   *     ConflictException} if the member is the last one or the reachable remaining members would
+   *     not be a majority, or with {@link NotFoundException} if there is no such member
    */
   public CompletionStage<Void> remove(String member) {
     return change(present -> MembershipChange.removing(present, member));
   }
 
-  /** Makes a change once the one before is over, since it depends on who is a member then. */
+  /**
+   * Runs a membership change after the previous change has finished, because the new member list
+   * depends on the result of the previous change.
+   */
   private CompletionStage<Void> change(Function<List<RaftMember>, MembershipChange> plan) {
     CompletableFuture<Void> change = new CompletableFuture<>();
     CompletionStage<Void> before;
@@ -280,7 +306,7 @@ public final class RaftLog implements ReplicatedLog {
       before = lastChange;
       lastChange = change;
     }
-    // on a thread of its own, since Ratis holds locks where it says that the last change is over
+    // Use a new thread, because Ratis holds locks while it completes the previous change.
     before.whenComplete((over, any) -> changes.newThread(() -> begin(plan, change)).start());
     return change.minimalCompletionStage();
   }
@@ -304,9 +330,10 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   /**
-   * Hands leadership to a member. On the leader only.
+   * Transfers leadership to the given member. Must be called on the leader.
    *
-   * @return fails with {@link UnavailableException} if the member does not take over in time
+   * @return a stage that completes after the transfer, or fails with {@link UnavailableException}
+   *     if the member does not take over within 10 seconds
    */
   public CompletionStage<Void> transferLeadership(String member) {
     return node().transferLeadership(member);

@@ -3,12 +3,13 @@ package io.swarm4j.raft;
 import io.swarm4j.store.ReplicatedLog;
 
 /**
- * A manager's standing in the group, as another manager sees it.
+ * The status of one manager in the Raft group, as seen by the local manager.
  *
- * @param id its identity
- * @param leader whether it leads
- * @param reachable whether it has been heard of within the time after which a follower would stand
- *     for election; only the leader can tell, all others see what they know of the leader
+ * @param id the id of the manager
+ * @param leader whether the manager is the leader
+ * @param reachable whether a message was received from the manager within the maximum election
+ *     timeout; only the leader knows this for all members, and a follower reports only itself and
+ *     the leader as reachable
  */
 public record RaftMember(String id, boolean leader, boolean reachable)
     implements ReplicatedLog.Member {}

@@ -56,15 +56,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running Ratis server and its one group.
+ * Runs the Ratis server of one manager, which hosts a single Raft group.
  *
- * <p>Requests go to the server's own objects on the caller's thread: no client, no queue, no thread
- * in between.
+ * <p>This class owns the server, its state machine, and the watchdogs that monitor the disk, the
+ * leader and the peer connections on their own loops. An instance is started only once, and {@link
+ * RaftLog} replaces it to restart the member.
+ *
+ * <p>Requests may be submitted on any thread. They call the server's objects directly on that
+ * thread, without a Ratis client. This avoids queues and thread switches, but depends on internals
+ * of Ratis.
  */
 final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
-  /** How long a transfer of leadership, or a new member's catching up, may take. */
+  /** Timeout for leadership transfers and log compaction requests, in milliseconds. */
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final RaftOptions options;
@@ -84,9 +89,10 @@ final class RaftNode implements AutoCloseable {
   private volatile boolean diskStalled;
 
   /**
-   * Describes a member.
+   * Creates a member without starting it.
    *
-   * @param reopen replaces this by a new one; run on a thread of its own
+   * @param reopen replaces this instance with a new one if Ratis closes the member while it is not
+   *     in the group; it runs on a separate thread
    */
   RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals, Runnable reopen) {
     HostGuard.raise();
@@ -105,7 +111,10 @@ final class RaftNode implements AutoCloseable {
             replica, seal, snapshots, proposals, new KeyRotation(options.keys(), seal), events);
   }
 
-  /** Starts the server; on failure, nothing of it is left. */
+  /**
+   * Starts the Ratis server and its watchdogs. If this fails, everything that was started is closed
+   * again.
+   */
   synchronized void start() {
     List<String> founders = prepareDirectory().founders();
     DiskSpace.check(options.directory());
@@ -168,7 +177,9 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * A transport keeps the first address that it is given for a member; this one names the caller.
+   * Registers the target of every known member with the transport, now and whenever the address
+   * book changes. The transport keeps the first target that it gets for a member, and the target
+   * registered here selects this member's own address book.
    */
   private void introduce(AddressBook book, RaftPeer.Add transport) {
     Runnable add =
@@ -177,7 +188,10 @@ final class RaftNode implements AutoCloseable {
     add.run();
   }
 
-  /** Refuses a directory that is not this member's or not whole, before anything is changed. */
+  /**
+   * Checks that the directory belongs to this member and is intact, and only then completes any
+   * interrupted renames. Returns the stored member file, or a new one if the directory is new.
+   */
   private MemberFile prepareDirectory() {
     Path directory = options.directory();
     try {
@@ -198,7 +212,10 @@ final class RaftNode implements AutoCloseable {
     return new MemberFile(options.id(), options.group(), options.founders());
   }
 
-  /** Has something end with this, before all that it stands on. */
+  /**
+   * Registers a cleanup action for {@link #close()}. The actions run in reverse order of
+   * registration.
+   */
   private void closeFirst(Runnable end) {
     Runnable rest = companions;
     companions =
@@ -216,11 +233,12 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Ends the server before it spoils what else is on the disk; another manager leads, if this one
-   * did.
+   * Stops the server after a fatal error, before it can damage more data on disk. If this manager
+   * was the leader, another manager takes over.
    */
   private void fail(UnavailableException failure) {
-    if (!closing && lost.compareAndSet(null, failure)) { // from now on no read is answered here
+    // Once the failure is set, this member rejects all reads.
+    if (!closing && lost.compareAndSet(null, failure)) {
       LOG.error("{}", failure.getMessage(), failure.getCause());
       stateMachine.failed(failure);
       beside("lost", this::close);
@@ -231,7 +249,7 @@ final class RaftNode implements AutoCloseable {
     options.time().newThreads("swarm-raft-" + options.id() + "-" + name).newThread(work).start();
   }
 
-  /** What this member does about what its state machine and its health check report. */
+  /** Handles the events that the state machine and the watchdogs report for this member. */
   private final class Events
       implements ReplicaStateMachine.Member, MemberWatch.Findings, DiskWatch.Findings {
     private final Runnable reopen;
@@ -255,7 +273,10 @@ final class RaftNode implements AutoCloseable {
       commits.committed();
     }
 
-    /** The log continues without the note, which the next start makes up for. */
+    /**
+     * Records the new feature level in the member file. A failure is only logged, because the next
+     * start records the level again.
+     */
     @Override
     public void levelRaised(int level) {
       try {
@@ -308,7 +329,8 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void overtaken(String successor) {
       LOG.warn("manager {} hands the lead to {}, which can write", options.id(), successor);
-      var unused = transferLeadership(successor); // repeated if it fails
+      // DiskWatch calls this method again if the transfer fails.
+      var unused = transferLeadership(successor);
     }
 
     @Override
@@ -318,7 +340,10 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  /** Why this member cannot write for the time being. */
+  /**
+   * Returns a description of the problem if this member's disk has stalled, or otherwise an empty
+   * optional.
+   */
   Optional<String> trouble() {
     return diskStalled && lost.get() == null
         ? Optional.of(
@@ -344,18 +369,22 @@ final class RaftNode implements AutoCloseable {
     return present;
   }
 
-  /** Appends to the log; completes with whether all replicas accept it. */
+  /**
+   * Appends a proposal to the Raft log. The stage completes with whether the replicas accepted the
+   * proposal when they applied it.
+   */
   CompletionStage<Boolean> write(Proposal proposal) {
     return submit(proposal, RaftClientRequest.writeRequestType())
         .thenApply(reply -> !ReplicaStateMachine.isRefusal(reply.getMessage()));
   }
 
   /**
-   * Completes once all that was committed when this was called has been applied here: the leader
-   * says how far that is, and a majority confirms that it has not been replaced.
+   * Returns a stage that completes when this member has applied every entry that was committed
+   * before the call. The leader supplies the commit index, and a majority confirms that the leader
+   * has not been replaced.
    *
-   * <p>The term to confirm is that of the last entry that was applied before the leader is asked:
-   * whichever leader this member asks then is not older than that.
+   * <p>The term that the majority must confirm is that of the last entry applied before the leader
+   * is contacted. Any leader that this member contacts afterwards has at least that term.
    */
   CompletionStage<@Nullable Void> read() {
     QuorumCheck check = quorum;
@@ -414,7 +443,10 @@ final class RaftNode implements AutoCloseable {
     return ask(() -> started().setConfigurationAsync(request)).thenApply(reply -> null);
   }
 
-  /** A leader does not remove itself: its successor does, asked anew. */
+  /**
+   * Handles a request to remove the leader itself. Transfers leadership to a remaining member, and
+   * then fails so that the caller repeats the request on the new leader.
+   */
   private CompletionStage<@Nullable Void> handOver(MembershipChange change) {
     String successor =
         members().stream()
@@ -446,7 +478,7 @@ final class RaftNode implements AutoCloseable {
     return ask(() -> started().transferLeadershipAsync(request)).thenApply(reply -> null);
   }
 
-  /** Drops entries that a snapshot holds. */
+  /** Asks Ratis to delete the log entries that the newest snapshot covers. */
   private void compact() {
     SnapshotManagementRequest request =
         SnapshotManagementRequest.newCreate(
@@ -479,7 +511,10 @@ final class RaftNode implements AutoCloseable {
     return division().leader();
   }
 
-  /** Managers of one JVM are never cut off from each other. */
+  /**
+   * Returns the time since a majority last confirmed this member as the leader. Returns zero for
+   * the in-process transport, whose managers are assumed never to be partitioned.
+   */
   Duration unconfirmedFor() {
     return options.transport() instanceof RaftTransport.Tcp
         ? division().unconfirmedFor(commits.unconfirmedMillis())
@@ -495,7 +530,7 @@ final class RaftNode implements AutoCloseable {
         .toList();
   }
 
-  /** A call to Ratis that answers with a reply or throws. */
+  /** An asynchronous call to Ratis, which may also throw before it returns a future. */
   private interface Call {
     CompletableFuture<RaftClientReply> make() throws IOException;
   }
@@ -533,16 +568,17 @@ final class RaftNode implements AutoCloseable {
   private void close(RaftServer open) {
     late.dropFromNowOn();
     if (options.transport() instanceof RaftTransport.InJvm jvm) {
-      jvm.network().leave(options.id(), open); // one that is ending logs each call as an error
+      // Leave the network first, because a closing server logs each incoming call as an error.
+      jvm.network().leave(options.id(), open);
     }
     try {
       open.close();
       if (division == null || lost.get() != null || MemberFile.isMissing(options.directory())) {
         return;
       }
-      // Only now, so that the others do not wait for a leader that writes. Within one JVM, entries
-      // are
-      // repeated by code that is compiled already.
+      // The final snapshot is written after the server has closed, so that the other managers do
+      // not wait for a busy leader. In-process managers skip it, because they replay entries with
+      // code that is already JIT-compiled.
       if (options.transport() instanceof RaftTransport.Tcp) {
         stateMachine.prepareNextStart();
       }

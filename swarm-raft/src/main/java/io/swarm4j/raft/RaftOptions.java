@@ -14,25 +14,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link RaftLog} is made of.
+ * The configuration of a {@link RaftLog}.
  *
- * @param id identity of this manager, for good; it says nothing about its address. A manager that
- *     was removed never comes back under the same identity
- * @param group identity of the group of managers; all members have the same. A directory that
- *     belongs to another group is refused
- * @param directory where entries and snapshots are kept; made if it is not there
- * @param founders identities of the managers that make up a new group, this one included; empty for
- *     a manager that waits until a leader {@linkplain RaftLog#add adds} it. Without meaning once
- *     the directory holds a log
- * @param transport how managers reach each other
- * @param timing when elections begin
- * @param keys what entries and snapshots are encrypted with; all members have the same keys
- * @param missingKeys asked for the keys of a manager that is up to date when something is encrypted
- *     under a key that this manager does not know; may block. Asked again if it throws {@link
- *     io.swarm4j.model.UnavailableException}. Null if there is no manager to ask
- * @param snapshotAfter bytes of entries from which the next snapshot is due; more if the last
- *     snapshot was larger
- * @param time source of threads and chance; real time only
+ * @param id the permanent id of this manager, which is independent of its address. A removed
+ *     manager must never rejoin with the same id
+ * @param group the id of the Raft group, which is the same for all members. A directory that
+ *     belongs to another group is rejected
+ * @param directory the directory for entries and snapshots, which is created if it does not exist
+ * @param founders the ids of the initial members of a new group, including this manager, or an
+ *     empty list for a manager that waits for a leader to {@linkplain RaftLog#add add} it. Ignored
+ *     once the directory contains a log
+ * @param transport the transport through which the managers communicate
+ * @param timing the election timeouts
+ * @param keys the keys that encrypt entries and snapshots, which are the same for all members
+ * @param missingKeys fetches the keys from an up-to-date manager when data is encrypted with an
+ *     unknown key, or null if there is no such manager. It may block, and is retried if it throws
+ *     {@link io.swarm4j.model.UnavailableException}
+ * @param snapshotAfter the bytes of new entries that trigger a snapshot, or 0 for the default of 32
+ *     MiB. If the last snapshot was larger, its size is used instead
+ * @param time the source of threads and random numbers, which must use real time
  */
 @RecordBuilder
 public record RaftOptions(
@@ -48,7 +48,7 @@ public record RaftOptions(
     Time time)
     implements RaftOptionsBuilder.With {
 
-  /** Default of {@link #snapshotAfter}: 32 MiB. */
+  /** The default value of {@link #snapshotAfter}, which is 32 MiB. */
   public static final long SNAPSHOT_AFTER = 32L << 20;
 
   @Override

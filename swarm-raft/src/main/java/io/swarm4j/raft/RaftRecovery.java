@@ -29,19 +29,23 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * What helps when a majority of the managers is lost, or all of them. Managers must not run.
+ * Disaster recovery for a swarm that has lost a majority of its managers, or all of them. It can
+ * create a new Raft group from one surviving manager, and write and restore backups. A manager must
+ * be stopped while its directory is recovered.
  *
- * <p>A state that continues from here skips to a revision above all that were lost with it.
+ * <p>A recovered or restored state skips to a revision that is higher than all lost revisions. The
+ * methods are static, and block on the calling thread.
  */
 public final class RaftRecovery {
 
   private RaftRecovery() {}
 
   /**
-   * Looks at what a surviving manager has, and at what would be given up. Changes nothing.
+   * Reads a surviving manager's directory, and describes what a recovery would keep and give up.
+   * Does not modify the manager's data.
    *
-   * @throws ConflictException if the manager runs
-   * @throws io.swarm4j.store.CorruptDataException if a file is damaged, naming it
+   * @throws ConflictException if the manager is running
+   * @throws io.swarm4j.store.CorruptDataException if a file is damaged; the message names the file
    */
   public static RecoveryPlan plan(Path directory, KeyVault keys) {
     DiskState disk = DiskState.read(directory, keys.ring());
@@ -57,12 +61,13 @@ public final class RaftRecovery {
   }
 
   /**
-   * Makes a new group out of the survivor alone, with the state of the plan. The new group has
-   * another identity, so that no message of the old one reaches it. The old log is kept under a
-   * name that ends in {@code .superseded}.
+   * Creates a new Raft group that has the survivor as its only member and starts with the state of
+   * the plan. The group has a new id, so messages from the old group cannot reach it. The old log
+   * is kept under a name that ends in {@code .superseded}.
    *
-   * @return the new group, for the options of the next start
-   * @throws ConflictException if the directory has changed since the plan was made
+   * @return the id of the new group, for the {@link RaftOptions} of the next start
+   * @throws ConflictException if the manager is running, or its directory has changed since the
+   *     plan was made
    */
   public static UUID forceNewGroup(RecoveryPlan plan, KeyVault keys, Time time) {
     RecoveryPlan now = plan(plan.directory(), keys);
@@ -88,7 +93,8 @@ public final class RaftRecovery {
           GroupFolders.ready(plan.directory(), group),
           StandardCopyOption.ATOMIC_MOVE);
       SafeFile.syncDirectory(plan.directory());
-      // From here on the new group is in force: the next start puts the folders in their places.
+      // Writing the member file commits the recovery. If the process stops after that, the next
+      // start moves the directories into place.
       new MemberFile(plan.survivor(), group, List.of(plan.survivor())).write(plan.directory());
       GroupFolders.tidy(plan.directory(), group);
       FileTrees.delete(workshop);
@@ -104,10 +110,12 @@ public final class RaftRecovery {
   }
 
   /**
-   * Writes a state to a file, encrypted under a key of its own.
+   * Writes a backup of a state to a file, encrypted with the given key. An existing backup at that
+   * path is replaced atomically.
    *
-   * @param key what {@link #readBackup} will ask for
-   * @throws ConflictException if there is something else than an earlier backup
+   * @param key the encryption key, which {@link #readBackup} will require
+   * @throws ConflictException if the path exists and is neither a backup nor an empty file
+   * @throws UnavailableException if the file cannot be written
    */
   public static void backup(View state, Path file, UnlockKey key) {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
@@ -135,10 +143,11 @@ public final class RaftRecovery {
   }
 
   /**
-   * Reads a backup, all of it, and so verifies it.
+   * Reads and verifies a whole backup, and returns its state.
    *
-   * @throws CorruptDataException if it is damaged or no backup, or the key is another one
-   * @throws NotFoundException if there is no such file
+   * @throws CorruptDataException if the file is damaged or is not a backup, or the key is wrong
+   * @throws NotFoundException if the file does not exist
+   * @throws UnavailableException if the file cannot be read
    */
   public static View readBackup(Path file, UnlockKey key) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
@@ -170,10 +179,12 @@ public final class RaftRecovery {
   }
 
   /**
-   * Makes the directory of a new manager that begins, alone in a new group, with a given state.
+   * Creates the directory of a new manager that starts with the given state, as the only member of
+   * a new Raft group.
    *
-   * @return the group, for the options of its start
-   * @throws ConflictException if the directory holds a manager's log already
+   * @return the id of the new group, for the manager's {@link RaftOptions}
+   * @throws ConflictException if the directory already contains a manager's log
+   * @throws UnavailableException if the directory cannot be written
    */
   public static UUID restore(View state, Path directory, String id, Time time) {
     if (MemberFile.read(directory).isPresent()) {

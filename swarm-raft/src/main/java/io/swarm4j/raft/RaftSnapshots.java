@@ -29,41 +29,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of the state, written on a thread of their own while entries continue to be applied.
+ * Decides when to take Raft snapshots, and writes them on a background thread while entries
+ * continue to be applied. The state is immutable, so writing it blocks no other thread. Frequent
+ * snapshots make restarts faster but cost disk writes, so the interval grows with the size of the
+ * state.
  *
- * <p>The state is a value that never changes, so that writing it blocks no other thread. The
- * store's loop may lag behind what the log has applied; a snapshot is therefore labelled with the
- * last entry whose revision its state has reached. Entries behind that label that are part of it
- * already are refused on replay by their revision.
+ * <p>The store's loop may lag behind the entries that Ratis has applied. A snapshot is therefore
+ * labelled with the last entry whose revision its state has reached. If the snapshot already
+ * includes changes after that label, they are rejected by their revision on replay.
+ *
+ * <p>This class owns the snapshot directory and the recent mapping from log positions to revisions.
+ * Its monitor guards the scheduling state.
  */
 final class RaftSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSnapshots.class);
 
-  /** Entries that a store's loop may lag behind; a state that is older is not labelled. */
+  /**
+   * Number of recent entries whose revisions are remembered. No snapshot is taken if the store's
+   * loop lags further behind.
+   */
   private static final int REMEMBERED = 4096;
 
   /**
-   * Shortest time between two snapshots that are not due yet: a manager that starts again has fewer
-   * entries to repeat, each of which takes its time, however short it is.
+   * Minimum interval before an early snapshot, which is taken before the regular size threshold is
+   * reached. Early snapshots speed up restarts, because every entry takes time to replay, however
+   * small it is.
    */
   private static final Duration REST = Duration.ofSeconds(10);
 
-  /** Part of the bytes that make a snapshot due from which one is taken after that time. */
+  /**
+   * Divisor of the regular size threshold that gives the bytes of new entries needed for an early
+   * snapshot.
+   */
   private static final int SOONER = 512;
 
-  /** The same for a state that is large, in relation to its size. */
+  /**
+   * Divisor of the last snapshot's size that gives the bytes of new entries needed for an early
+   * snapshot of a large state.
+   */
   private static final int SOONER_THAN_SIZE = 16;
 
-  /** That time, in relation to how long the last snapshot took. */
+  /**
+   * Factor by which the duration of the last snapshot is multiplied to give the minimum interval
+   * before an early snapshot.
+   */
   private static final int SHARE = 50;
 
-  /** Part of those bytes from which one is taken at the end: to repeat them would take longer. */
+  /**
+   * Divisor of the early snapshot threshold that gives the bytes of new entries needed for a
+   * snapshot at shutdown. Replaying more entries would take longer than writing the snapshot.
+   */
   private static final int AT_THE_END = 8;
 
-  /** Largest snapshot after which one is taken at the end, so that this does not take seconds. */
+  /**
+   * Maximum size of the last snapshot, in bytes, for which another snapshot is taken at shutdown.
+   * The limit keeps a shutdown from taking seconds.
+   */
   private static final long LARGEST_AT_THE_END = 32 << 20;
 
-  /** Each term has a file of its own, which delays a start as much as these bytes of entries. */
+  /**
+   * Bytes of entries that each new term counts as. Every term has its own segment file, which
+   * delays a restart as much as this many bytes of entries.
+   */
   private static final int TERM_BYTES = 4096;
 
   private final SnapshotStorage storage = new SnapshotStorage();
@@ -84,22 +111,23 @@ final class RaftSnapshots implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Ratis drops no entries while a snapshot has them all: the next entry from this time on makes up
-   * for that. Null if nothing is owed.
+   * The time from which the next applied entry triggers another log compaction, or null if none is
+   * pending. The retry is needed because Ratis deletes no entries while a snapshot covers the whole
+   * log.
    */
   private @Nullable Instant compactFrom;
 
-  /** What was read at the start. */
+  /** A state that was loaded from a snapshot, and the log position of that snapshot. */
   record Loaded(TermIndex at, View state) {}
 
   private record Mark(TermIndex at, long revision) {}
 
   /**
-   * Makes them.
+   * Creates the snapshot scheduler.
    *
-   * @param after bytes of entries from which a snapshot is due
-   * @param clock the current time
-   * @param onTaken told on a thread of this class when a snapshot makes entries needless
+   * @param after the bytes of new entries that trigger a regular snapshot
+   * @param clock supplies the current time
+   * @param onTaken called on a background thread when a snapshot allows the log to be compacted
    */
   RaftSnapshots(
       Seal seal, ThreadFactory threads, long after, Supplier<Instant> clock, Runnable onTaken) {
@@ -121,18 +149,20 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /**
-   * Forces a snapshot that has arrived to the disk. Ratis does not, and deletes the former snapshot
-   * and the log right after it has paused the state machine and renamed the new one's folder.
+   * Syncs a snapshot that was received from the leader to disk. Ratis does not sync it, although it
+   * deletes the previous snapshot and the log right after it has paused the state machine and
+   * renamed the new snapshot's directory.
    */
   void syncReceived() {
     try {
       FileTrees.sync(Objects.requireNonNull(received));
     } catch (IOException failed) {
-      throw new UncheckedIOException(failed); // it is not installed, and the leader sends it again
+      // This aborts the installation, and the leader sends the snapshot again.
+      throw new UncheckedIOException(failed);
     }
   }
 
-  /** Looks again for the newest snapshot: the leader has sent one. */
+  /** Rescans the snapshot directory after a snapshot from the leader has been installed. */
   void reopen() {
     SafeFile.syncDirectory(folder().resolveSibling("."));
     storage.loadLatestSnapshot();
@@ -147,7 +177,7 @@ final class RaftSnapshots implements AutoCloseable {
     return newest == null ? -1 : newest.getIndex();
   }
 
-  /** Reads the newest snapshot; null if there is none. */
+  /** Reads the newest snapshot, or returns null if there is none. */
   @Nullable Loaded load() throws IOException {
     SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
     if (newest == null) {
@@ -156,13 +186,13 @@ final class RaftSnapshots implements AutoCloseable {
     synchronized (this) {
       marks.clear();
       bytesSince = 0;
-      compactFrom = clock.get().plus(REST); // when the server has started
+      compactFrom = clock.get().plus(REST); // The delay gives the server time to start.
       schedule(newest.getFile().getFileSize());
     }
     return new Loaded(newest.getTermIndex(), format.read(newest.getFile().getPath()));
   }
 
-  /** Notes that an entry was applied, and begins a snapshot if one is due. */
+  /** Records that an entry was applied, and starts a snapshot if one is due. */
   synchronized void applied(TermIndex at, long revision, int bytes, Replica replica) {
     if (!marks.isEmpty() && marks.getLast().at.getTerm() != at.getTerm()) {
       bytesSince += TERM_BYTES;
@@ -193,7 +223,7 @@ final class RaftSnapshots implements AutoCloseable {
     return !clock.get().isBefore(time);
   }
 
-  /** What follows on a snapshot of that size. */
+  /** Sets the thresholds for the next snapshot, based on the size of the last snapshot. */
   private void schedule(long size) {
     lastSize = size;
     due = Math.max(after, size);
@@ -205,12 +235,15 @@ final class RaftSnapshots implements AutoCloseable {
     nextAfterRest = clock.get().plus(share.compareTo(REST) > 0 ? share : REST);
   }
 
-  /** The next entry makes a snapshot due. */
+  /** Makes the next applied entry trigger a snapshot. */
   synchronized void hurry() {
     due = 0;
   }
 
-  /** Spares the next start many entries. To be called once closed; blocks. */
+  /**
+   * Writes a final snapshot if that saves the next start from replaying many entries. Blocks, and
+   * must be called after {@link #close}.
+   */
   void writeLast(Replica replica) {
     synchronized (this) {
       if (bytesSince <= dueAfterRest / AT_THE_END || lastSize > LARGEST_AT_THE_END) {
@@ -221,7 +254,10 @@ final class RaftSnapshots implements AutoCloseable {
     write(replica, this::deleteOlder);
   }
 
-  /** While Ratis runs, it does so when it compacts the log. */
+  /**
+   * Deletes all snapshots but the newest. This is only needed after shutdown, because a running
+   * Ratis server deletes them when it compacts the log.
+   */
   private void deleteOlder() {
     try {
       storage.cleanupOldSnapshots(
@@ -261,8 +297,8 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /**
-   * Begins no further one, and waits for the one that is being written: the directory is the next
-   * owner's afterwards.
+   * Stops starting snapshots, and waits for a snapshot that is being written, so that the directory
+   * can be reused afterwards.
    */
   @Override
   public synchronized void close() {
@@ -280,7 +316,10 @@ final class RaftSnapshots implements AutoCloseable {
     return Objects.requireNonNull(folder);
   }
 
-  /** The last entry that is part of a state of that revision. */
+  /**
+   * Returns the last applied entry that is fully included in the state of the given revision, or
+   * null if that entry is no longer remembered.
+   */
   private synchronized @Nullable Mark label(long revision) {
     Mark last = null;
     for (Mark mark : marks) {
@@ -298,7 +337,9 @@ final class RaftSnapshots implements AutoCloseable {
     MD5Hash digest = format.write(temporary, state);
     Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     MD5FileUtil.saveMD5File(target.toFile(), digest);
-    SafeFile.syncDirectory(folder()); // from the next line on, what it replaces may be deleted
+    // Sync first, because the files that this snapshot replaces may be deleted as soon as it is
+    // registered.
+    SafeFile.syncDirectory(folder());
     storage.updateLatestSnapshot(
         new SingleFileSnapshotInfo(new FileInfo(target, digest), at.getTerm(), at.getIndex()));
     return Files.size(target);

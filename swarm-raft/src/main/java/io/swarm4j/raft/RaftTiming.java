@@ -5,27 +5,34 @@ import io.swarm4j.store.internal.DiskTimeout;
 import java.time.Duration;
 
 /**
- * When managers hold elections.
+ * The election timeouts of the managers. Both must be at least 10 ms.
  *
- * @param electionAfter the election timeout: how long a follower hears nothing of the leader before
- *     it stands for election, at least. Each follower draws its timeout between this and twice
- *     this, and Ratis checks it once per timeout, so a silent leader is replaced after about twice
- *     this. The leader sends a heartbeat after half of it. A leader whose process ends is replaced
- *     at once
- * @param firstElectionAfter the same right after the start, when no leader is known yet
+ * @param electionAfter the minimum time without a message from the leader before a follower starts
+ *     an election. Each follower picks a random timeout between this value and twice this value,
+ *     and Ratis checks it once per timeout, so a silent leader is replaced after about twice this
+ *     value. The leader sends a heartbeat after half of this value. A leader whose process exits is
+ *     replaced immediately
+ * @param firstElectionAfter the minimum election timeout right after startup, when no leader is
+ *     known yet
  */
 public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
 
   private static final Duration MIN_DURATION = Duration.ofMillis(10);
 
-  /** For managers on machines of their own: an election timeout of 1 s, as in etcd. */
+  /** The timing for managers on separate machines, with an election timeout of 1 s as in etcd. */
   public static final RaftTiming LAN =
       new RaftTiming(Duration.ofSeconds(1), Duration.ofMillis(150));
 
-  /** For a manager that has no others yet, and therefore none to wait for. */
+  /**
+   * The timing for a manager that is the only member of its group, and can therefore hold its first
+   * election immediately.
+   */
   public static final RaftTiming ALONE = new RaftTiming(LAN.electionAfter, MIN_DURATION);
 
-  /** For managers in one JVM, which start together and so can hold their first election sooner. */
+  /**
+   * The timing for managers in one JVM, which start together and can therefore hold their first
+   * election sooner.
+   */
   public static final RaftTiming IN_PROCESS =
       new RaftTiming(LAN.electionAfter, Duration.ofMillis(50));
 
@@ -45,14 +52,14 @@ public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
   }
 
   /**
-   * The longest election timeout that a follower draws. A member that is silent for longer counts
-   * as unreachable, and a leader that hears no majority for that long steps down.
+   * Returns the maximum election timeout. A member that is silent for longer is considered
+   * unreachable, and a leader steps down if it has no response from a majority for that long.
    */
   Duration longestSilence() {
     return electionAfter.multipliedBy(2);
   }
 
-  /** How long a write to the disk may be pending before the disk counts as stalled. */
+  /** Returns how long a disk write may be pending before the disk is considered stalled. */
   Duration diskTimeout() {
     return DiskTimeout.of(electionAfter);
   }

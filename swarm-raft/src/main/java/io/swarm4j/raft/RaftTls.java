@@ -7,27 +7,32 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Certificates for mutual TLS between managers. Both are asked again for each new connection, so
- * that they may hand out a renewed certificate.
+ * The configuration of mutual TLS between managers. The key manager and the trust manager are
+ * consulted for each new connection, so they can supply renewed certificates.
  *
- * @param keys this manager's key and certificate chain
- * @param trust accepts only managers of the same swarm: a peer that passes may write to the log. As
- *     host name of a server it sees the identity of the member that was dialled
- * @param standing whether the owner of a certificate, who has passed once, is still a manager:
- *     asked once for each call, and what it returns for each message. Must not block
+ * @param keys provides this manager's private key and certificate chain
+ * @param trust must accept only managers of the same swarm, because an accepted peer can write to
+ *     the log. The server host name that it sees is the id of the member being contacted
+ * @param standing returns a check of whether the owner of an accepted certificate is still a
+ *     manager. The function is called once per gRPC call, and the returned check once per message.
+ *     Neither may block
  */
 public record RaftTls(
     X509ExtendedKeyManager keys,
     X509ExtendedTrustManager trust,
     Function<X509Certificate, BooleanSupplier> standing) {
 
-  /** Where a peer that passes once is a manager for good. */
+  /**
+   * Creates a configuration that does not recheck a peer's membership after its certificate has
+   * been accepted.
+   */
   public RaftTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
     this(keys, trust, certificate -> () -> true);
   }
 
   @Override
   public String toString() {
-    return "RaftTls[]"; // whatever a key manager prints of itself stays out of logs
+    // The components are omitted, so that a key manager cannot leak keys into logs.
+    return "RaftTls[]";
   }
 }

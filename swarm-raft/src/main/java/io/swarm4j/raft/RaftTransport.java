@@ -3,22 +3,23 @@ package io.swarm4j.raft;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** How managers reach each other. */
+/** The transport through which the managers of a Raft group communicate. */
 public sealed interface RaftTransport {
 
   /**
-   * Managers of one JVM call each other; there is no port that anybody else could use.
+   * A transport for managers in one JVM, which call each other directly. No network port is opened.
    *
-   * @param network what all of them share
+   * @param network the in-memory network that all managers of the group share
    */
   record InJvm(JvmNetwork network) implements RaftTransport {}
 
   /**
-   * gRPC over TCP.
+   * A transport that uses gRPC over TCP.
    *
-   * @param bind address to listen at, with a port
-   * @param addresses where the other members are; may change at any time
-   * @param tls mutual TLS; null for plain text, which only a test on loopback should want
+   * @param bind the address and port to listen on
+   * @param addresses the addresses of the other members, which may change at any time
+   * @param tls the mutual TLS configuration, or null for plaintext, which is only suitable for
+   *     tests on the loopback interface
    */
   record Tcp(InetSocketAddress bind, AddressBook addresses, @Nullable RaftTls tls)
       implements RaftTransport {}

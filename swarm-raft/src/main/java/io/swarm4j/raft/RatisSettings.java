@@ -22,35 +22,45 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is told what {@link RaftOptions} say, and spared its worse defaults. */
+/**
+ * Translates {@link RaftOptions} into Ratis properties, and overrides the Ratis defaults that do
+ * not suit a swarm.
+ */
 final class RatisSettings {
-  /** Longest entry of the log, in bytes; buffers of that size are allocated. */
+  /** Maximum size of a Raft log entry, in bytes. Ratis allocates buffers of this size. */
   static final int MAX_ENTRY_LENGTH = 8 << 20;
 
-  /** A start reads the open segment whole, even if a snapshot has all its entries. */
+  /**
+   * Maximum size of a log segment, in bytes. It is small because a restart reads the whole open
+   * segment, even if a snapshot covers all its entries.
+   */
   private static final long LARGEST_SEGMENT = 4 << 20;
 
   private static final long PREALLOCATED = 1 << 20;
   private static final int MESSAGE_SLACK = 1 << 20;
 
-  /** Piece of a snapshot in a message; each that arrives shows that a new manager gets on. */
+  /**
+   * Size of the snapshot chunk in one message, in bytes. Each delivered chunk shows the leader that
+   * a new manager is making progress.
+   */
   private static final long SNAPSHOT_PIECE = 1 << 20;
 
   /**
-   * Pauses between tries to reach a follower, and their number: one that is back is found soon, so
-   * that the loss of another manager in the meantime does not cost the majority.
+   * The Ratis retry policy for an unreachable follower, as pairs of a delay and a number of
+   * attempts. The delays are short so that a returning follower is found quickly, before the
+   * failure of another manager can cost the quorum.
    */
   private static final String FOLLOWER_RETRY = "1ms,10, 200ms,1000000000";
 
   /**
-   * How long a leader may stand still without giving up the lead by itself: to lead on is safe as
-   * long as the majority agrees, and to give up costs every node its session.
+   * Maximum JVM pause that a leader tolerates without stepping down. Remaining the leader is safe
+   * as long as a majority agrees, whereas stepping down closes the session of every node.
    */
   private static final Duration MAX_STANDSTILL = Duration.ofSeconds(10);
 
   /**
-   * How long a member that is to be added may be silent: the first connection, or the piece of a
-   * snapshot, takes longer than a heartbeat.
+   * How long a member that is being added may be unresponsive. The first connection or a snapshot
+   * chunk can take longer than a heartbeat.
    */
   private static final Duration MAX_SILENCE_OF_A_NEWCOMER = Duration.ofSeconds(5);
 
@@ -80,20 +90,24 @@ final class RatisSettings {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
     RaftServerConfigKeys.setStagingTimeout(properties, of(MAX_SILENCE_OF_A_NEWCOMER));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A leader that stood still, as in a collection of garbage, continues unless it was replaced.
+    // A leader that was paused, for example by garbage collection, continues unless it has been
+    // replaced.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_STANDSTILL));
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_STANDSTILL));
-    // A pause of the whole JVM, as of a suspended laptop, must not close the server for good.
+    // A long pause of the whole JVM, as on a suspended laptop, must not close the server
+    // permanently.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
   }
 
   /**
-   * Settings that differ between a server and its member of a group, though Ratis has one name for
-   * both; to be called after the server was made, and before the member is.
+   * Changes a property that Ratis reads both for the server and for its group member, but with
+   * different meanings. Call this method after the server has been created and before the member is
+   * created.
    *
-   * <p>To the server it is the standstill after which it gives up leadership; to the member the
-   * time for which it does not stand for election after it has lost the others. It may be the only
-   * one whose log is new enough to be elected, so that time is short.
+   * <p>For the server, the property is the JVM pause after which a leader steps down. For the
+   * member, it is how long a former leader waits before starting an election after it has lost
+   * contact with the majority. That wait must be short, because the former leader may have the only
+   * log that is recent enough to win.
    */
   static void ofMember(RaftProperties properties, RaftTiming timing) {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
@@ -107,14 +121,14 @@ final class RatisSettings {
         properties, SizeInBytes.valueOf(SNAPSHOT_PIECE));
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + 64));
-    // Space is given back by the segment.
+    // Disk space is reclaimed in whole segments.
     long segment = Math.min(LARGEST_SEGMENT, snapshotAfter / 2);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
     RaftServerConfigKeys.Log.setPreallocatedSize(
         properties, SizeInBytes.valueOf(Math.min(segment, PREALLOCATED)));
-    // An entry of its own for each commit index would double what is written and synced.
+    // Writing a log entry for each new commit index would double the writes and syncs.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // Followers append on the thread that has the request, not on one more.
+    // Followers append on the thread that received the request, which avoids a thread switch.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
@@ -130,14 +144,15 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setQueueByteLimit(
         properties,
         SizeInBytes.valueOf(HeapShare.of(16, MAX_ENTRY_LENGTH + MESSAGE_SLACK, 64 << 20)));
-    // No request is ever repeated under the same number.
+    // The retry cache is not needed, because no request is repeated with the same call id.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
     RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("64MB"));
   }
 
   private static void reads(RaftProperties properties) {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-    // QuorumCheck does for every read what this does for some.
+    // QuorumCheck confirms leadership for every read, whereas Ratis's heartbeat check covers only
+    // some reads.
     RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
   }
 

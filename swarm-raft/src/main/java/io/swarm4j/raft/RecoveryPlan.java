@@ -7,18 +7,19 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * What making a new group out of one surviving manager would do; nothing has been done yet.
+ * A preview of creating a new Raft group from one surviving manager. Nothing changes until the plan
+ * is passed to {@link RaftRecovery#forceNewGroup}.
  *
- * @param directory the survivor's
- * @param survivor its identity
- * @param group the group that it belongs to, and that it would leave
- * @param givenUp the other managers of that group; none of them takes part again unless its
- *     directory is emptied and it joins anew. While they run, they must not be left in touch with
- *     each other: a majority of them would continue as the old group
- * @param state what the survivor has. What only the others have is lost: changes that were
- *     confirmed while the survivor was cut off or down
- * @param lastIndex the survivor's last entry of the log
- * @param lastTerm the leadership in which it was made
+ * @param directory the directory of the surviving manager
+ * @param survivor the id of the surviving manager
+ * @param group the id of the survivor's current group, which it would leave
+ * @param givenUp the other managers of that group. Each can rejoin only as a new member with an
+ *     empty directory. They must not keep running in contact with each other, because a majority of
+ *     them would continue as the old group
+ * @param state the survivor's state. Changes that were committed while the survivor was
+ *     disconnected or down are lost
+ * @param lastIndex the index of the survivor's last log entry
+ * @param lastTerm the term of the survivor's last log entry
  */
 public record RecoveryPlan(
     Path directory,
@@ -29,7 +30,7 @@ public record RecoveryPlan(
     long lastIndex,
     long lastTerm) {
 
-  /** For an operator to read before it is carried out. */
+  /** Returns a summary of this plan for an operator to review before the recovery. */
   public String describe() {
     return String.format(
         Locale.ROOT,

@@ -32,13 +32,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands committed entries and leadership to the store's replica.
+ * The Ratis state machine, which delivers committed entries and leadership changes to the store's
+ * replica.
  *
- * <p>Every replica rejects by itself, from the entry alone, what was proposed under another
- * leadership than the one that appended it, and what does not follow on the newest revision.
+ * <p>Every replica rejects an entry that was proposed in a different term than the term in which
+ * Raft appended it, or that does not follow the current revision. This decision depends only on the
+ * log, so all replicas agree, and the leader can safely propose entries that build on uncommitted
+ * entries.
+ *
+ * <p>This class tracks the applied revision, the leadership status and the feature level. Ratis
+ * calls it on its own threads, and a lock serializes the calls to the replica. After an entry fails
+ * to apply, no later entry is applied.
  */
 final class ReplicaStateMachine extends BaseStateMachine {
-  /** What entries are sealed with, so that nothing else passes for one. */
+  /**
+   * The associated data for encrypting log entries, which prevents other encrypted data from being
+   * accepted as an entry.
+   */
   static final byte[] ENTRY = {'E'};
 
   private static final Message ACCEPTED = Message.EMPTY;
@@ -59,25 +69,31 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private boolean leading;
   private int featureLevel;
 
-  /** An entry or a snapshot was not applied, so nothing behind it may be. */
+  /** Whether an entry or snapshot could not be applied. If so, no later entry may be applied. */
   private volatile boolean halted;
 
-  /** What the state machine tells its member. No method may block for long. */
+  /**
+   * Receives the state machine's events on behalf of the Raft member that owns it. The methods must
+   * not block for long.
+   */
   interface Member {
 
-    /** Ratis has opened the storage, and has neither voted nor appended since. */
+    /** Called after Ratis has opened the storage, and before it votes or appends an entry. */
     void storageOpened() throws IOException;
 
-    /** An entry is committed. */
+    /** Called when an entry has been committed. */
     void committed();
 
-    /** The feature level of the state was raised; told before the state is handed over. */
+    /**
+     * Called when the state's feature level has increased, before that state is delivered to the
+     * replica.
+     */
     void levelRaised(int level);
 
-    /** The log cannot be written. */
+    /** Called when Ratis cannot write the log. */
     void logFailed(Throwable cause);
 
-    /** An entry or a snapshot cannot be applied. */
+    /** Called when an entry or a snapshot cannot be applied. */
     void applyFailed(Throwable cause);
   }
 
@@ -96,7 +112,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     this.member = member;
   }
 
-  /** Whether the reply to a write says that replicas did not accept it. */
+  /** Returns whether the reply to a write says that the replicas rejected the write. */
   static boolean isRefusal(Message reply) {
     return REFUSED.getContent().equals(reply.getContent());
   }
@@ -153,19 +169,28 @@ final class ReplicaStateMachine extends BaseStateMachine {
     return snapshots.storage();
   }
 
-  /** Ratis gives the directory free only after this. */
+  /**
+   * Waits for a snapshot that is being written, and closes the state machine. Ratis releases the
+   * directory only after this method returns.
+   */
   @Override
   public void close() throws IOException {
     snapshots.close();
     super.close();
   }
 
-  /** Writes a snapshot, if that makes the next start faster. To be called once closed. */
+  /**
+   * Writes a final snapshot if that makes the next start faster. Must be called after {@link
+   * #close}.
+   */
   void prepareNextStart() {
     snapshots.writeLast(replica);
   }
 
-  /** Snapshots are written in the background; this tells which one is the newest on disk. */
+  /**
+   * Returns the index of the newest snapshot on disk. This method writes nothing, because snapshots
+   * are written in the background.
+   */
   @Override
   public long takeSnapshot() {
     return snapshots.newestIndex();
@@ -193,8 +218,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Applies an entry or a snapshot, and tries again while the keys for it cannot be fetched. Throws
-   * nothing: Ratis would close the member for good, and tell neither the store nor its callers.
+   * Applies an entry or a snapshot, and retries for as long as the required data keys cannot be
+   * fetched. This method reports failures to the member instead of throwing, because Ratis would
+   * close the member permanently without notifying the store or its callers.
    */
   private CompletableFuture<Message> apply(Step step) {
     for (int tries = 0; !halted; tries++) {
@@ -222,12 +248,18 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Ends the wait for keys, for which Ratis's close would wait. */
+  /**
+   * Stops waiting for missing data keys. Otherwise, closing the Ratis server would block on that
+   * wait.
+   */
   void stopWaiting() {
     stopped.countDown();
   }
 
-  /** Whether a write or a read got this reply from a state machine that applies nothing more. */
+  /**
+   * Returns whether the reply to a write or read says that the state machine has stopped applying
+   * entries.
+   */
   static boolean isNotApplied(Message reply) {
     return NOT_APPLIED.getContent().equals(reply.getContent());
   }
@@ -268,7 +300,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Entries before the given one are no longer in the log. */
+  /**
+   * Deletes old data keys that are no longer needed. Called after the entries before {@code
+   * firstIndex} have been removed from the log.
+   */
   void compacted(long firstIndex) {
     synchronized (calls) {
       rotation.compacted(firstIndex);
@@ -276,11 +311,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Whether every replica accepts an entry on top of a revision.
+   * Returns whether an entry can be applied to a state of the given revision. The entry must have
+   * the next revision, and must have been proposed in the term in which Raft appended it.
    *
-   * @param at where it stands in the log
-   * @throws io.swarm4j.store.CorruptDataException if it builds on a state where there is none: a
-   *     group that began with a state has that in its first snapshot alone
+   * @param at the entry's position in the Raft log
+   * @throws io.swarm4j.store.CorruptDataException if the entry builds on an existing state but the
+   *     replica is empty. This means that the first snapshot, which holds the group's initial
+   *     state, is missing
    */
   static boolean follows(LogEntry entry, TermIndex at, long revision, Path folder) {
     boolean ofItsTerm = entry.term() == at.getTerm();
@@ -321,12 +358,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
-    // Without a term it is no entry, but has come with a snapshot that is not installed yet.
+    // A configuration without a term is not a log entry. It arrived with a snapshot that is not
+    // installed yet.
     if (!halted && term > 0 && index > getLastAppliedTermIndex().getIndex()) {
       member.committed();
       updateLastAppliedTermIndex(term, index);
       synchronized (calls) {
-        replica.termBegan(term); // a leader begins with the configuration
+        replica.termBegan(term); // Every leader starts its term with a configuration entry.
       }
     }
   }
@@ -337,7 +375,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
       RaftServer server = getServer().join();
       try {
         var info = server.getDivision(getGroupId()).getInfo();
-        if (info.isLeader() && !halted) { // else the loss was told already
+        // If leadership was lost in the meantime, notifyNotLeader has already been called.
+        if (info.isLeader() && !halted) {
           leading = true;
           proposals.begin(info.getCurrentTerm());
           replica.leadershipGained(info.getCurrentTerm());
@@ -361,7 +400,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean wholeServer) {
-    if (!wholeServer) { // a disk that fails is told by notifyLogFailed
+    if (!wholeServer) { // A disk failure is reported through notifyLogFailed instead.
       LOG.info("{} is no longer one of the managers that keep the log", getId());
     }
   }
@@ -371,7 +410,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
     member.logFailed(cause);
   }
 
-  /** Tells the replica that this manager takes part no more. */
+  /**
+   * Gives up leadership, and notifies the replica that this manager has stopped participating in
+   * the group.
+   */
   void failed(UnavailableException why) {
     notifyNotLeader(List.of());
     synchronized (calls) {
@@ -379,7 +421,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Completes at once: a read only has to know that all before it has been applied. */
+  /**
+   * Completes immediately with an empty reply. A read only needs to know that all earlier entries
+   * have been applied.
+   */
   @Override
   public CompletableFuture<Message> query(Message request) {
     return CompletableFuture.completedFuture(halted ? NOT_APPLIED : Message.EMPTY);

@@ -6,8 +6,8 @@ import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.View;
 
 /**
- * Keeps a replica's state from moving backwards when its member is opened again and replays the
- * log: drops the snapshot and the entries that were handed over before.
+ * Prevents a replica's state from moving backwards when its Raft member is reopened and replays the
+ * log. It drops snapshots and entries that are older than the state already delivered.
  */
 final class ResumedReplica implements Replica {
   private final Replica replica;

@@ -24,23 +24,27 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.MD5FileUtil;
 
-/** Makes the directories of managers that begin with a given state. */
+/** Creates the directories of the managers of a new Raft group that starts with a given state. */
 final class Seeding {
   private static final long TIMEOUT_SECONDS = 60;
 
   private Seeding() {}
 
-  /** The same for a manager that is alone. */
+  /**
+   * Creates the directory of a manager that is the only member of a new group, and that starts with
+   * the given state.
+   */
   static void seed(Path directory, String id, UUID group, KeyRing keys, View state, Time time)
       throws IOException {
     seed(Map.of(id, directory), group, keys, state, time);
   }
 
   /**
-   * Founds the group with a leadership of no effect, and puts the state where each manager's
-   * snapshot goes: behind the first entry, which all of them have.
+   * Creates a new Raft group that starts with the given state. The group is run briefly, until
+   * every manager has the first log entry. The state is then written to each manager's directory as
+   * the snapshot at that entry.
    *
-   * @param directories of all managers, by identity
+   * @param directories the directory of each manager, by id
    */
   static void seed(Map<String, Path> directories, UUID group, KeyRing keys, View state, Time time)
       throws IOException {
@@ -90,7 +94,7 @@ final class Seeding {
     }
   }
 
-  /** Each takes up to a second. */
+  /** Closes the logs in parallel, because each takes up to a second to close. */
   private static void closeTogether(List<RaftLog> logs, Time time) {
     ThreadFactory threads = time.newThreads("swarm-raft-seeding");
     CompletableFuture.allOf(
@@ -103,7 +107,10 @@ final class Seeding {
         .join();
   }
 
-  /** Has begun when it has applied the first entry. */
+  /**
+   * A replica that ignores all data, and counts down a latch when its member has applied the first
+   * log entry.
+   */
   private static final class Founder implements Log.Replica {
     private final CountDownLatch begun;
     private boolean counted;

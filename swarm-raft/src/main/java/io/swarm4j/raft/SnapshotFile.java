@@ -16,7 +16,7 @@ import java.util.Locale;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 
-/** A {@linkplain SealedState sealed state} in a file. */
+/** Reads and writes files that contain an {@linkplain SealedState encrypted state}. */
 final class SnapshotFile {
   private final SealedState format;
 
@@ -24,7 +24,7 @@ final class SnapshotFile {
     this.format = new SealedState(seal);
   }
 
-  /** Writes a state and makes it last. */
+  /** Writes a state to a file, syncs the file, and returns its MD5 digest. */
   MD5Hash write(Path file, View state) throws IOException {
     MessageDigest digest = MD5FileUtil.newMD5();
     try (FileOutputStream disk = new FileOutputStream(file.toFile())) {
@@ -35,9 +35,10 @@ final class SnapshotFile {
   }
 
   /**
-   * Reads a state.
+   * Reads a state from a file.
    *
-   * @throws CorruptDataException if the file is not whole, naming it and the place
+   * @throws CorruptDataException if the file is truncated or damaged; the message gives the file
+   *     and the position
    */
   View read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {

@@ -7,12 +7,13 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of snapshots, which is listed only when it is opened and by {@link
- * #loadLatestSnapshot}.
+ * Snapshot storage that lists its directory only when it is opened and when {@link
+ * #loadLatestSnapshot} is called.
  *
- * <p>Ratis asks for the latest snapshot with every append, and the superclass lists the folder each
- * time while there is none. Such a listing could also find the first snapshot before it has its
- * digest and is on disk, and fails the append if that snapshot is registered meanwhile.
+ * <p>Ratis requests the latest snapshot for every append, and the superclass lists the directory
+ * each time as long as there is no snapshot. Such a listing could also find the first snapshot
+ * before it has been synced and has its digest, and the append fails if that snapshot is registered
+ * concurrently.
  */
 final class SnapshotStorage extends SimpleStateMachineStorage {
   private volatile boolean hasSnapshot;

@@ -25,20 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's log appender for a follower of the same JVM: one request at a time, which holds all
- * that waits.
+ * Replicates the leader's log to one follower in the same JVM. One request is in flight at a time,
+ * and it carries the pending entries as a batch.
  *
- * <p>The follower's code runs on this appender's thread. So that thread must never be interrupted,
- * as Ratis does with its own: an interrupt would break the follower's log. The reply is dealt with
- * on whichever thread has it, without another one in between.
+ * <p>The follower's code runs on this appender's thread. Unlike Ratis's own appender threads, that
+ * thread must never be interrupted, because an interrupt would break the follower's log. Replies
+ * are handled directly on the thread that completes them.
  */
 final class JvmAppender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(JvmAppender.class);
 
-  /** How long a follower may not know of a commit while there is nothing else to send. */
+  /**
+   * Delay after which a follower is notified of a new commit index if there are no entries to send,
+   * in milliseconds.
+   */
   private static final long COMMIT_DELAY_MILLIS = 5;
 
-  /** Pause before a snapshot that did not arrive is sent again. */
+  /** Delay before a failed snapshot transfer is retried, in milliseconds. */
   private static final long RETRY_MILLIS = 50;
 
   private final JvmRpc rpc;
@@ -114,7 +117,10 @@ final class JvmAppender extends LogAppenderBase {
     }
   }
 
-  /** Sends what is due; returns how long nothing will be due unless there is news. */
+  /**
+   * Sends any entries, snapshot or heartbeat that are due. Returns the number of milliseconds to
+   * wait before the next call, unless the appender is notified earlier.
+   */
   private long step() throws IOException {
     long untilHeartbeat = getHeartbeatWaitTimeMs();
     Request open = outstanding.get();
@@ -135,7 +141,10 @@ final class JvmAppender extends LogAppenderBase {
     return Math.max(1, untilHeartbeat);
   }
 
-  /** A request of a follower that was closed may never be answered. */
+  /**
+   * Abandons the request and returns true if it has timed out. A follower that was closed may never
+   * reply.
+   */
   private boolean isGivenUp(Request request) {
     return request.sent.elapsedTimeMs() > 4L * getServer().properties().maxRpcTimeoutMs()
         && outstanding.compareAndSet(request, null);
@@ -169,7 +178,7 @@ final class JvmAppender extends LogAppenderBase {
   private void ended(
       Request request, @Nullable AppendEntriesReplyProto reply, @Nullable Throwable failure) {
     if (outstanding.get() != request) {
-      return; // given up meanwhile
+      return; // The request has timed out in the meantime.
     }
     if (reply == null && reachable) {
       LOG.info("{}: unreachable: {}", this, String.valueOf(failure));

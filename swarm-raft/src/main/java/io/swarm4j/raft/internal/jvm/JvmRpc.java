@@ -27,10 +27,11 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /**
- * Ratis's server-to-server RPC as direct calls to the servers of the same JVM.
+ * Implements Ratis's server-to-server RPC as direct calls between servers in the same JVM.
  *
- * <p>Ratis interrupts its threads when roles change, which must not hit another server in the midst
- * of its work: what they call runs on a thread of its own.
+ * <p>Ratis interrupts its threads when a server's role changes, and such an interrupt must not
+ * reach the called server in the middle of its work. Blocking calls therefore run on a separate
+ * thread.
  */
 final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   private final JvmServers network;
@@ -112,7 +113,10 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     return elsewhere(() -> installSnapshotHere(request));
   }
 
-  /** The same on the caller's thread, which is never interrupted. */
+  /**
+   * Sends a snapshot chunk to the peer directly on the calling thread, which must not be
+   * interrupted.
+   */
   InstallSnapshotReplyProto installSnapshotHere(InstallSnapshotRequestProto request)
       throws IOException {
     return peer(request.getServerRequest()).installSnapshot(request);
@@ -125,7 +129,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     return elsewhere(() -> peer.startLeaderElection(request));
   }
 
-  /** On the caller's thread, which must not be interrupted. */
+  /** Sends entries to the peer directly on the calling thread, which must not be interrupted. */
   @Override
   public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
       AppendEntriesRequestProto request) throws IOException {
@@ -145,15 +149,17 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
   @Override
   public void addRaftPeers(Collection<RaftPeer> peers) {
-    // every server of the network can be reached
+    // Peers need no registration, because the in-memory network finds every server by id.
   }
 
   @Override
   public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
-    // there is no connection that could be made anew
+    // There is no connection to reestablish.
   }
 
-  /** No port is open; Ratis wants to show an address all the same. */
+  /**
+   * Returns a placeholder address. Ratis requires an address although this transport opens no port.
+   */
   @Override
   public InetSocketAddress getInetSocketAddress() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -13,10 +13,10 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /** The RPC type of the in-process transport, which Ratis loads by its class name. */
 public final class JvmRpcType implements RpcType {
-  /** Name of the parameter that holds the {@link JvmServers}. */
+  /** Name of the Ratis parameter that holds the {@link JvmServers}. */
   public static final String NETWORK = "swarm4j.network";
 
-  /** Name of the parameter that holds what makes its threads. */
+  /** Name of the Ratis parameter that holds the transport's thread factory. */
   public static final String THREADS = "swarm4j.threads";
 
   public JvmRpcType() {}

@@ -2,7 +2,7 @@ package io.swarm4j.raft.internal.ratis;
 
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 
-/** Recognizes the gRPC stream by which a leader sends entries and heartbeats to a follower. */
+/** Identifies the gRPC stream on which a leader sends entries and heartbeats to a follower. */
 final class AppendCalls {
 
   private AppendCalls() {}

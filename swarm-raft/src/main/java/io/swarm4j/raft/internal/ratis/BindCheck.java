@@ -6,10 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
 /**
- * Verifies that the Raft port is free before Ratis binds it.
+ * Checks that the Raft port is free before Ratis binds it.
  *
- * <p>Ratis answers a failure to bind by ending the JVM or, under {@link HostGuard}, with an error
- * that does not name the address.
+ * <p>If Ratis cannot bind the port, it exits the JVM or, with {@link HostGuard} installed, throws
+ * an error that does not name the address.
  */
 public final class BindCheck {
 

@@ -19,27 +19,36 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader send its next heartbeat early when followers do not know of the last commit.
+ * Makes the leader send a heartbeat early when a follower does not know the latest commit index.
  *
- * <p>Ratis wakes its gRPC appenders for a commit only if it also writes the commit index to the
- * log, which would double the syncs. Without that, followers apply the last entry of a burst up to
- * half an election timeout late.
+ * <p>Ratis wakes its gRPC appenders after a commit only if it also writes the commit index to the
+ * log, which would double the syncs. Without this class, followers would apply the last entry of a
+ * burst up to half an election timeout late.
  */
 public final class CommitNotifier implements AutoCloseable {
-  /** Name of the parameter that holds the notifier for {@link Grpc}. */
+  /** Name of the Ratis parameter through which {@link Grpc} gets the notifier. */
   public static final String PARAMETER = "swarm4j.commits";
 
-  /** Under load the next entry carries the commit index sooner than this. */
+  /**
+   * Delay between a commit and the early heartbeat. Under load, the next entry carries the commit
+   * index before this delay expires.
+   */
   private static final Duration DELAY = Duration.ofMillis(5);
 
-  /** A follower that is silent for longer gets ordinary heartbeats only. */
+  /**
+   * Time without a response after which a follower gets only the regular heartbeats, in
+   * milliseconds.
+   */
   private static final long SILENT_MILLIS = 500;
 
   private final List<LogAppender> appenders = new CopyOnWriteArrayList<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile @Nullable Loop loop;
 
-  /** Ratis's gRPC transport, whose appenders the notifier knows; loaded by its class name. */
+  /**
+   * An RPC type that extends Ratis's gRPC transport to register each log appender with the
+   * notifier. Ratis loads it by its class name.
+   */
   public static final class Grpc implements RpcType {
 
     @Override
@@ -65,15 +74,19 @@ public final class CommitNotifier implements AutoCloseable {
   }
 
   /**
-   * Begins; before, commits are ignored.
+   * Starts the notifier. Commits are ignored until this method is called.
    *
-   * @param ownLoop ends with this
+   * @param ownLoop the loop on which followers are checked; it is closed together with this
+   *     notifier
    */
   public void begin(Loop ownLoop) {
     loop = ownLoop;
   }
 
-  /** An entry was committed. Any thread; does not block. */
+  /**
+   * Schedules a check of the followers after an entry was committed. May be called on any thread,
+   * and does not block.
+   */
   public void committed() {
     Loop present = loop;
     if (present != null && !appenders.isEmpty() && scheduled.compareAndSet(false, true)) {
@@ -82,7 +95,8 @@ public final class CommitNotifier implements AutoCloseable {
   }
 
   /**
-   * For how many milliseconds each follower has not confirmed this member; empty unless it leads.
+   * Returns, for each follower, the milliseconds since it last confirmed this member as the leader.
+   * The map is empty if this member is not the leader.
    */
   public Map<RaftPeerId, Long> unconfirmedMillis() {
     Map<RaftPeerId, Long> millis = new HashMap<>();
@@ -100,7 +114,8 @@ public final class CommitNotifier implements AutoCloseable {
       if (appender.isRunning() && isBehind(appender)) {
         if (appender.getFollower().getLastRpcSendTime().elapsedTimeMs() >= DELAY.toMillis()) {
           appender.triggerHeartbeat();
-          appender.notifyLogAppender(); // again, if it has missed the signal of the last look
+          // Wake the appender again, in case it missed the signal from the previous check.
+          appender.notifyLogAppender();
         }
         committed();
       }

@@ -15,12 +15,18 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a leader and the appender of one follower, and notes when the latest request was
- * made that the follower has answered in the leader's own term. Ratis keeps such a time too, but
- * also counts the refusals of followers that have another leader. Thread-safe.
+ * Tracks when one follower last confirmed the leader's leadership. It wraps the leader state that
+ * the follower's appender uses, and records the creation time of the latest request that the
+ * follower answered in the leader's own term.
+ *
+ * <p>Ratis keeps a similar timestamp, but also counts rejections from followers that have another
+ * leader, so leases cannot rely on it. This class is thread-safe, and is called on Ratis's threads.
  */
 final class Confirmations implements LeaderState {
-  /** Far more than Ratis has under way; a dead follower answers none. */
+  /**
+   * Maximum number of unanswered requests that are tracked. It is far above the number that Ratis
+   * keeps in flight, and only bounds the memory for a follower that never replies.
+   */
   private static final int MAX_UNANSWERED = 1024;
 
   private final LeaderState leader;
@@ -33,7 +39,10 @@ final class Confirmations implements LeaderState {
     this.leader = leader;
   }
 
-  /** For how long the follower has not confirmed the leader, in milliseconds. */
+  /**
+   * Returns the milliseconds since the follower last confirmed the leader, or one day if it never
+   * has.
+   */
   synchronized long unconfirmedMillis() {
     return confirmed == null ? Division.NEVER.toMillis() : confirmed.elapsedTimeMs();
   }

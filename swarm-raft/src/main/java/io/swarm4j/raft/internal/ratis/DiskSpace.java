@@ -7,23 +7,27 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Verifies that a disk has room for a manager, and words the error when it has run full.
+ * Checks that a disk has enough free space for a manager, and creates the error for a log that
+ * cannot be written.
  *
- * <p>Ratis writes an empty file over the record of its votes when the disk is full, and cannot
- * start from that.
+ * <p>When the disk is full, Ratis overwrites the file that stores its vote with an empty file, and
+ * then cannot start.
  */
 public final class DiskSpace {
   private static final long LEAST = 2 << 20;
 
   private DiskSpace() {}
 
-  /** Refuses to start where the first vote might be lost. */
+  /**
+   * Throws {@link UnavailableException} if the directory has so little free space that writing the
+   * first vote could fail.
+   */
   public static void check(Path directory) {
     long free;
     try {
       free = Files.getFileStore(directory).getUsableSpace();
     } catch (IOException unknown) {
-      return; // the first write finds out
+      return; // If the disk is full, the first write reports it.
     }
     if (free < LEAST) {
       throw new UnavailableException(
@@ -37,9 +41,12 @@ public final class DiskSpace {
     }
   }
 
-  /** What a manager that could not write says to all who ask it afterwards. */
+  /**
+   * Creates the exception that callers receive after a manager has stopped because it could not
+   * write its log.
+   */
   public static UnavailableException lost(String manager, Path directory, Throwable cause) {
-    Throwable root = cause; // has what the system said
+    Throwable root = cause; // The root cause has the operating system's message.
     while (root.getCause() != null) {
       root = root.getCause();
     }

@@ -6,13 +6,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Failure detector for a disk that hangs: a write is pending, and none has completed for a timeout.
+ * Detects a stalled disk, which means that a write is pending and no write has completed within a
+ * timeout.
  *
- * <p>Ratis commits nothing that its leader has not written, and that leader keeps sending
- * heartbeats, so no follower replaces it. It hands over to one of them, but only if they have shown
- * that they can write: when all disks are slow, an election would be slower still.
+ * <p>Ratis commits only entries that the leader has written to its own disk. A leader with a
+ * stalled disk keeps sending heartbeats, so no follower replaces it. It therefore transfers
+ * leadership, but only if the followers have shown that they can write. If all disks are slow, an
+ * election would make things worse.
  *
- * <p>The watch reads memory only, and counts its own checks, so a pause of the JVM is no stall.
+ * <p>The checks run on a dedicated loop and do not access the disk. The timeout is measured by
+ * counting checks, so a JVM pause is not mistaken for a stall.
  */
 public final class DiskWatch implements AutoCloseable {
 
@@ -22,35 +25,40 @@ public final class DiskWatch implements AutoCloseable {
   private final Duration interval;
   private final Loop loop;
   private final Findings findings;
-  private @Nullable Written last; // of the loop
-  private long checksWithoutProgress; // of the loop
+  private @Nullable Written last; // Accessed only on the loop.
+  private long checksWithoutProgress; // Accessed only on the loop.
 
-  /** The last entry and the last term that a member has forced to its disk. */
+  /** The last entry index and the last term that a member has synced to disk. */
   public record Written(long index, long term) {}
 
-  /** What a member knows of its disk without touching it. */
+  /** Reports a Raft member's write progress from memory, without accessing the disk. */
   public interface Member {
 
     Written written();
 
-    /** Whether it has an entry or a term beyond these. */
+    /**
+     * Returns whether the member has a log entry or a term that is newer than {@code written}, so
+     * that a write is pending.
+     */
     boolean hasMoreThan(Written written);
 
     /**
-     * The follower that has written most, if this member leads, and followers that are a majority
-     * without it have written more than this.
+     * Returns the follower that has written the most entries, to take over as the leader. The
+     * result is empty unless this member is the leader, and the followers that have written more
+     * than {@code written} form a majority without it.
      */
     Optional<String> successor(Written written);
   }
 
-  /** Told on the loop. */
+  /** Receives the results of the disk checks. The methods are called on the watch's loop. */
   public interface Findings {
 
     void stalled();
 
     /**
-     * The member holds up the others; repeated for as long as that is so. To step down is not
-     * enough: its followers would elect it again.
+     * Called when this leader's stalled disk is blocking the group, and leadership should be
+     * transferred to {@code successor}. The call is repeated for as long as this is the case.
+     * Stepping down is not enough, because the followers would elect the same member again.
      */
     void overtaken(String successor);
 
@@ -58,9 +66,10 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   /**
-   * Begins at once.
+   * Creates the watch and starts checking immediately.
    *
-   * @param loop ends with this; nothing else on it may touch the disk
+   * @param loop the loop on which the checks run, which is closed together with this watch; no
+   *     other work on it may access the disk
    */
   public DiskWatch(Member member, Duration timeout, Loop loop, Findings findings) {
     this.member = member;

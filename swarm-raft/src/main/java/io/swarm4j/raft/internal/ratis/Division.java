@@ -26,15 +26,19 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft member's role, log position and peers. Ratis calls a server's membership in one group a
- * division.
+ * Provides access to a Raft member's role, log position and peers. Ratis calls a server's
+ * membership in one group a division. This record has no state of its own, and reads from Ratis on
+ * the caller's thread.
  *
- * @param requests the same object: it takes requests on the caller's thread, where the server hands
- *     them to another first
+ * @param requests the same object as {@code ratis}, as its request interface. It processes requests
+ *     on the caller's thread, whereas the server would first pass them to another thread
  */
 public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
 
-  /** For how long a member is unconfirmed that does not lead: longer than every lease. */
+  /**
+   * The time since the last leadership confirmation that is reported if there has been none. It is
+   * longer than any lease.
+   */
   public static final Duration NEVER = Duration.ofDays(1);
 
   public static Division of(RaftServer.Division ratis) {
@@ -48,17 +52,23 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
     return ratis.getInfo().isLeader();
   }
 
-  /** Whether this member is in the newest configuration that it has, or in the one before. */
+  /**
+   * Returns whether this member is in its newest known Raft configuration or, during a membership
+   * change, in the previous configuration.
+   */
   public boolean isInGroup() {
     return ratis.getRaftConf().getPeer(ratis.getId()) != null;
   }
 
-  /** Whether it runs, is closing or is closed. */
+  /** Returns the member's lifecycle state, such as running, closing or closed. */
   public LifeCycle.State state() {
     return ratis.getInfo().getLifeCycleState();
   }
 
-  /** The last entry of the log or, if a snapshot has them all, of that; null if there is none. */
+  /**
+   * Returns the term and index of the last log entry, or of the snapshot if the log is empty.
+   * Returns null if there is neither.
+   */
   @Nullable TermIndex lastEntry() {
     TermIndex last = ratis.getRaftLog().getLastEntryTermIndex();
     SnapshotInfo snapshot = ratis.getStateMachine().getLatestSnapshot();
@@ -66,8 +76,9 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
   }
 
   /**
-   * Asks a peer whether it would vote for a log that ends there. The answer has the peer's term and
-   * last entry, and changes neither its term nor its vote. Blocks.
+   * Sends a blocking pre-vote request to a peer, for a log that ends at {@code last}. The reply
+   * contains the peer's term and last entry. A pre-vote changes neither the peer's term nor its
+   * vote.
    */
   RequestVoteReplyProto preVote(RaftPeerId peer, TermIndex last) throws IOException {
     return ratis
@@ -82,7 +93,7 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
                 .build());
   }
 
-  /** The header of a request within this group. */
+  /** Builds the header of an RPC request between two members of this group. */
   RaftRpcRequestProto header(RaftPeerId from, RaftPeerId to) {
     return RaftRpcRequestProto.newBuilder()
         .setRequestorId(from.toByteString())
@@ -92,12 +103,12 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
         .build();
   }
 
-  /** The first entry that is still in the log. */
+  /** Returns the index of the oldest entry that is still in the log. */
   public long firstIndex() {
     return ratis.getRaftLog().getStartIndex();
   }
 
-  /** The last entry that this member knows to be committed. */
+  /** Returns the index of the last entry that this member knows to be committed. */
   public long lastCommitted() {
     return ratis.getRaftLog().getLastCommittedIndex();
   }
@@ -106,7 +117,7 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
     return Optional.ofNullable(ratis.getInfo().getLeaderId()).map(RaftPeerId::toString);
   }
 
-  /** Identities of the members, in order. */
+  /** Returns the ids of the current members, sorted. */
   public List<String> members() {
     return ratis.getRaftConf().getCurrentPeers().stream()
         .map(RaftPeer::getId)
@@ -116,9 +127,10 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
   }
 
   /**
-   * How long ago this leader sent the latest entries or heartbeat that a majority has answered in
-   * its term; during a change of members, a majority of the former ones too. What counts is the
-   * time of the request: an answer may have waited while this process was suspended.
+   * Returns the time since this leader sent the latest entries or heartbeat that a majority has
+   * acknowledged in its term. During a membership change, a majority of the previous members is
+   * required too. The time is measured from the request, because a reply may have been delayed
+   * while this process was suspended.
    */
   public Duration unconfirmedFor(Map<RaftPeerId, Long> millisOfFollowers) {
     Map<RaftPeerId, Long> millis = new HashMap<>(millisOfFollowers);
@@ -141,7 +153,10 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
         .orElse(0);
   }
 
-  /** This member, and those that it has heard of within that time. */
+  /**
+   * Returns the ids of this member and of the members from which it has received a message within
+   * the last {@code millis} milliseconds.
+   */
   public Set<String> inReach(long millis) {
     Set<String> heard = new TreeSet<>();
     heard.add(ratis.getId().toString());

@@ -16,19 +16,20 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Removes from AppendEntries requests the entries that this follower has committed already.
+ * Removes the entries that this follower has already committed from incoming AppendEntries
+ * requests.
  *
- * <p>Ratis refuses them all if the first one is committed here. Its leader then sends them again
- * from there on, while others are on their way, which therefore come twice, and are refused too:
- * under constant writes a follower that was away would lag behind for good.
+ * <p>Ratis rejects a whole request if its first entry is already committed. The leader then resends
+ * entries while other requests are still in flight, so those entries arrive twice and are rejected
+ * too. Under a constant write load, a follower that was offline would never catch up.
  */
 public final class DuplicateAppendFilter implements ServerInterceptor {
   private volatile LongSupplier committed = () -> -1;
 
   /**
-   * Begins; before, it only lets calls pass.
+   * Starts filtering. Until this method is called, all requests pass through unchanged.
    *
-   * @param lastCommitted the index of the last entry that is committed here
+   * @param lastCommitted supplies the index of the last entry that this follower has committed
    */
   public void begin(LongSupplier lastCommitted) {
     committed = lastCommitted;
@@ -44,7 +45,7 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
     ServerCall<Q, A> replies =
         new SimpleForwardingServerCall<>(call) {
           @Override
-          @SuppressWarnings("unchecked") // it takes the place of one of the same type
+          @SuppressWarnings("unchecked") // The replacement has the type of the original.
           public void sendMessage(A reply) {
             super.sendMessage(
                 reply instanceof AppendEntriesReplyProto proto
@@ -54,7 +55,7 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
         };
     return new SimpleForwardingServerCallListener<>(next.startCall(replies, headers)) {
       @Override
-      @SuppressWarnings("unchecked") // it takes the place of one of the same type
+      @SuppressWarnings("unchecked") // The replacement has the type of the original.
       public void onMessage(Q request) {
         super.onMessage(
             request instanceof AppendEntriesRequestProto proto
@@ -65,9 +66,11 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
   }
 
   /**
-   * The request without what is committed here. If nothing is left, it has become a heartbeat.
+   * Returns the request without the entries that this follower has already committed. If no entry
+   * remains, the result is a heartbeat.
    *
-   * @param repeated gets the number of such a request, and the last entry that is committed here
+   * @param repeated receives the call id of each request that was turned into a heartbeat, mapped
+   *     to the follower's commit index
    */
   private AppendEntriesRequestProto news(
       AppendEntriesRequestProto request, Map<Long, Long> repeated) {
@@ -90,7 +93,10 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
         .build();
   }
 
-  /** The reply that the leader waits for: it has sent entries, and no heartbeat. */
+  /**
+   * Converts the reply to a request that this filter turned into a heartbeat back into a reply to
+   * appended entries, which the leader expects. Other replies are returned unchanged.
+   */
   private static AppendEntriesReplyProto confirmed(
       AppendEntriesReplyProto reply, Map<Long, Long> repeated) {
     Long last = reply.getIsHearbeat() ? repeated.remove(reply.getServerReply().getCallId()) : null;

@@ -9,10 +9,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Renames the storage folders of Raft groups in a manager's directory, so that only the present
- * group's is active.
+ * Renames the storage directories of Raft groups within a manager's directory, so that only the
+ * current group is active.
  *
- * <p>Ratis starts a member for every folder that is named by a UUID, whichever group it is given.
+ * <p>Ratis starts a member for every directory whose name is a UUID, regardless of the group that
+ * it is configured with.
  */
 public final class GroupFolders {
   private static final String READY = ".ready";
@@ -20,28 +21,36 @@ public final class GroupFolders {
 
   private GroupFolders() {}
 
-  /** Where a group waits until the manager belongs to it. */
+  /**
+   * Returns the staging directory in which a new group is kept until the manager switches to it.
+   */
   public static Path ready(Path directory, UUID group) {
     return directory.resolve(group + READY);
   }
 
-  /** The folder of the manager's group, whether or not it has been put in its place. */
+  /**
+   * Returns the directory of the manager's group, which is the staging directory if the group has
+   * not been moved into place yet.
+   */
   public static Path of(Path directory, UUID group) {
     Path ready = ready(directory, group);
     return Files.exists(ready) ? ready : directory.resolve(group.toString());
   }
 
-  /** Whether the manager has left a group for a new one. */
+  /** Returns whether the manager has left the given group for a new group. */
   public static boolean hasLeft(Path directory, UUID group) {
     return Files.exists(directory.resolve(group + SUPERSEDED));
   }
 
-  /** Whether Ratis takes a folder for that of a group. */
+  /** Returns whether Ratis would treat the path as the directory of a Raft group. */
   public static boolean isOne(Path folder) {
     return isGroup(String.valueOf(folder.getFileName())) && Files.isDirectory(folder);
   }
 
-  /** Puts the manager's group in its place, and all others aside. */
+  /**
+   * Moves the directory of the group {@code own} into place, and renames the directories of all
+   * other groups so that Ratis ignores them.
+   */
   public static void tidy(Path directory, UUID own) throws IOException {
     List<Path> folders;
     try (Stream<Path> files = Files.list(directory)) {

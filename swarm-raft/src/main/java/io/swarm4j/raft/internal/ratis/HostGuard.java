@@ -4,11 +4,12 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import org.apache.ratis.util.ExitUtils;
 
 /**
- * Keeps Ratis from ending the host's JVM, from taking over its handler of uncaught exceptions, and
- * from filling its log.
+ * Prevents Ratis from exiting the application's JVM, replacing its default uncaught exception
+ * handler, and flooding its log.
  *
- * <p>Ratis calls {@code System.exit} on fatal errors, and sets the handler when {@link ExitUtils}
- * is loaded; so it is loaded here, before all else.
+ * <p>Ratis calls {@code System.exit} on fatal errors, and installs its handler when {@link
+ * ExitUtils} is loaded. This class therefore loads {@code ExitUtils} before Ratis is used, and
+ * restores the application's handler.
  */
 public final class HostGuard {
 
@@ -25,7 +26,10 @@ public final class HostGuard {
 
   private HostGuard() {}
 
-  /** Sees to it that the guard stands, also after the host has set its logging up anew. */
+  /**
+   * Installs the guard if necessary. Each call also reapplies Ratis's log level, in case the
+   * application has reconfigured its logging.
+   */
   public static void raise() {
     QuietLoggers.set();
     ExitUtils.clear();

@@ -7,14 +7,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Drops the AppendEntries requests that a follower gets while it closes.
+ * Drops the AppendEntries requests that a follower receives while it is closing.
  *
- * <p>Ratis closes a member and its port side by side, and logs each request in between as an error.
+ * <p>Ratis closes a member and its port concurrently, and logs an error for each request that
+ * arrives in between.
  */
 public final class LateEntries implements ServerInterceptor {
   private volatile boolean ending;
 
-  /** The follower begins to end. */
+  /** Starts dropping requests. Called when the follower begins to close. */
   public void dropFromNowOn() {
     ending = true;
   }

@@ -18,53 +18,65 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Failure detector that starts an election as soon as the leader's process has ended: its stream of
- * entries closes, and its port refuses connections.
+ * Starts an election as soon as the leader's process has exited. The exit is detected when the
+ * leader's AppendEntries stream closes and its port refuses connections.
  *
- * <p>Ratis ignores the end of that stream, and lets a follower wait for its election timeout. A
- * leader that is only silent is left to that timeout.
+ * <p>Ratis ignores the end of that stream, and makes followers wait for their election timeout.
+ * That timeout still applies to a leader that is merely unresponsive.
  */
 public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
   /**
-   * Lead of each follower over the next, so that they do not split the vote: longer than an
-   * election takes.
+   * Delay between the elections that successive followers start. It is longer than an election
+   * takes, so that the followers do not split the vote.
    */
   private static final Duration TURN = Duration.ofMillis(150);
 
-  /** A process closes its port a moment after its connections: pauses between probes double. */
+  /**
+   * Delay before the leader's port is probed again, which doubles after each probe. An exiting
+   * process closes its port shortly after its connections.
+   */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
 
   private static final Duration LAST_PAUSE = Duration.ofSeconds(1);
 
-  /** A machine that is up answers for its ports at once. */
+  /**
+   * Connect timeout for probing the leader's port, in milliseconds. A running machine accepts or
+   * refuses a connection immediately.
+   */
   private static final int PROBE_MILLIS = 200;
 
   private volatile @Nullable Loop loop;
   private volatile @Nullable Follower follower;
-  private @Nullable Timer next; // of the loop
+  private @Nullable Timer next; // Accessed only on the loop.
 
-  /** What a follower knows, and may do. */
+  /** The operations of the local Raft follower that the watch needs. */
   public interface Follower {
 
-    /** Where the leader is, if there is one and it is another member. */
+    /**
+     * Returns the id and address of the leader, or an empty optional if no leader is known or this
+     * member is the leader.
+     */
     Optional<Leader> leader();
 
-    /** How many followers stand for election before this one. May ask them, and so block. */
+    /**
+     * Returns the number of followers that should start an election before this follower. May block
+     * while it queries the other followers.
+     */
     int rank();
 
-    /** Stands for election in the place of a leader that has ended. */
+    /** Starts an election to replace the given leader, whose process has exited. */
     void stand(String leader) throws IOException;
   }
 
-  /** The member that leads. */
+  /** The id and network address of the current leader. */
   public record Leader(String id, InetSocketAddress address) {}
 
   /**
-   * Begins to watch; before, it only lets calls pass.
+   * Starts watching the leader. Until this method is called, closed streams are ignored.
    *
-   * @param ownLoop ends with this
+   * @param ownLoop the loop on which the leader is probed; it is closed together with this watch
    */
   public void begin(Follower newFollower, Loop ownLoop) {
     follower = newFollower;
@@ -93,7 +105,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
     };
   }
 
-  /** A stream of entries has ended. */
+  /** Schedules a probe of the leader's port after an AppendEntries stream has closed. */
   void broken() {
     Loop present = loop;
     if (present != null) {
@@ -108,7 +120,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
       return;
     }
     if (next != null) {
-      next.cancel(); // a leader has several streams, which end together
+      next.cancel(); // A leader has several streams, which all close at the same time.
     }
     try {
       Leader leader = self.leader().orElse(null);
@@ -139,7 +151,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
 
   private static void stand(Follower self, Leader leader) {
     if (self.leader().filter(leader::equals).isEmpty()) {
-      return; // another one was faster
+      return; // Another follower has already started an election.
     }
     try {
       LOG.info("the leading manager {} is gone; this one stands for election", leader.id());

@@ -6,8 +6,9 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Health check of a running member, for the two failures that Ratis does not report: its directory
- * was deleted, so that it writes to files that cannot be opened any more, or Ratis has closed it.
+ * Periodically checks a running member for two failures that Ratis does not report. The member's
+ * directory may have been deleted, so that it writes to files that can never be reopened, or Ratis
+ * may have closed the member.
  */
 public final class MemberWatch implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
@@ -17,25 +18,29 @@ public final class MemberWatch implements AutoCloseable {
   private final Loop loop;
   private final Findings findings;
 
-  /** Told of one finding at most, on the loop. */
+  /**
+   * Receives the failure that the watch detects. At most one method is called, once, on the watch's
+   * loop.
+   */
   public interface Findings {
     void directoryDeleted();
 
-    /** Ratis has closed a member whose configuration names it. */
+    /** Called when Ratis has closed a member that is still in its own Raft configuration. */
     void closedInGroup();
 
     /**
-     * Ratis has closed a member whose configuration does not name it, and has released its files.
-     * It does so with a newcomer whose leader falls silent just before it is added.
+     * Called when Ratis has closed a member that is not in its own Raft configuration, and has
+     * released its files. This happens to a joining member if the leader becomes unresponsive just
+     * before adding it.
      */
     void closedOutsideGroup();
   }
 
   /**
-   * Begins at once.
+   * Creates the watch and starts checking immediately.
    *
-   * @param deleted whether the member's directory is gone
-   * @param loop ends with this
+   * @param deleted checks whether the member's directory has been deleted
+   * @param loop the loop on which the checks run; it is closed together with this watch
    */
   public MemberWatch(BooleanSupplier deleted, Division division, Loop loop, Findings findings) {
     this.deleted = deleted;

@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a follower's connections to the other followers open.
+ * Keeps a follower's connections to the other followers open, so that elections are fast.
  *
- * <p>Ratis opens them when it asks for votes: an election that has to shake hands first runs into
- * that of the next candidate, and neither is elected. A connection that is found broken is opened
- * anew: gRPC by itself waits longer and longer between its tries, and meanwhile no vote gets
- * through to a member that has started again.
+ * <p>Ratis opens these connections only when it requests votes. An election that has to wait for
+ * handshakes overlaps with the next candidate's election, and neither candidate wins. Broken
+ * connections are reset, because gRPC's increasing reconnect backoff would otherwise keep vote
+ * requests from reaching a member that has restarted.
  */
 public final class OpenConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
@@ -23,23 +23,34 @@ public final class OpenConnections implements AutoCloseable {
   private final Wires wires;
   private final Loop loop;
 
-  /** The connections of a member. Any thread. */
+  /**
+   * The operations on a member's connections to its peers. The methods may be called on any thread.
+   */
   public interface Wires {
 
-    /** The members that this one may have to ask for their votes; none if it leads. */
+    /**
+     * Returns the other followers, from which this member may have to request votes. The list is
+     * empty if this member is the leader.
+     */
     List<String> voters();
 
-    /** Sends something of no effect to a member; completes when it answers. */
+    /**
+     * Sends a request without side effects to a member, and returns a stage that completes when the
+     * member replies.
+     */
     CompletionStage<?> touch(String member);
 
-    /** Drops the connection to a member, for a new one with the next call. May block. */
+    /**
+     * Closes the connection to a member, so that the next call opens a new connection. May block.
+     */
     void drop(String member, Throwable why);
   }
 
   /**
-   * Begins after one period, so that its handshakes do not delay those that a start waits for.
+   * Creates the keep-alive task. The first round runs after one period, so that its handshakes do
+   * not delay those needed for startup.
    *
-   * @param loop ends with this
+   * @param loop the loop on which the task runs; it is closed together with this object
    */
   public OpenConnections(Wires wires, Loop loop) {
     this.wires = wires;
@@ -64,8 +75,9 @@ public final class OpenConnections implements AutoCloseable {
   }
 
   /**
-   * A member has another address. Its connection is dropped, also by a leader: Ratis would keep
-   * sending its entries to the former one, where nothing answers or refuses them. Any thread.
+   * Closes the connection to a member whose address has changed. This is needed on the leader too,
+   * because Ratis would keep sending entries to the old address, where they are neither answered
+   * nor refused. May be called on any thread.
    */
   public void moved(String member) {
     loop.execute(() -> drop(member, new IOException("it has another address")));

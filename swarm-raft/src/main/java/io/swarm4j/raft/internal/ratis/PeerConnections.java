@@ -16,7 +16,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Adapter that lets {@link OpenConnections} use and reset a Ratis server's connections to its
+ * An adapter that lets {@link OpenConnections} use and reset a Ratis server's connections to its
  * peers.
  */
 public record PeerConnections(RaftServer server, RaftGroupId group, Division division)
@@ -36,7 +36,10 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
         .toList();
   }
 
-  /** Asks a question that only a leader answers, so that it costs a follower nothing. */
+  /**
+   * Sends a ReadIndex request to the member. Only a leader processes such a request, so it is cheap
+   * for a follower.
+   */
   @Override
   public CompletionStage<?> touch(String member) {
     try {
@@ -51,7 +54,10 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
     server.getServerRpc().handleException(RaftPeerId.valueOf(member), new IOException(why), true);
   }
 
-  /** A complete one: the peer may lead without this member knowing it yet. */
+  /**
+   * Builds a ReadIndex request for a peer. The request must be fully valid, because the peer may
+   * have become the leader without this member knowing it.
+   */
   private ReadIndexRequestProto question(RaftPeerId peer) {
     RaftRpcRequestProto toPeer =
         RaftRpcRequestProto.newBuilder()

@@ -6,28 +6,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what libraries say of their ordinary life out of the host's log: Ratis alone writes some
- * hundred lines for each manager that starts, and warnings with stack traces for each that ends.
+ * Raises the log level of Ratis to ERROR, to keep routine messages out of the application's log.
+ * Ratis logs several hundred lines for each manager that starts, and warnings with stack traces for
+ * each manager that stops.
  *
- * <p>What concerns the swarm is logged by the swarm. A host that gives one of these loggers a level
- * of its own gets what it asks for.
+ * <p>Swarm4J logs the relevant events itself. If the application has set a level for the Ratis
+ * logger, that level is kept.
  */
 final class QuietLoggers {
   private static final String RATIS = "org.apache.ratis";
   private static final String SIMPLE = "org.slf4j.simpleLogger.log." + RATIS;
 
-  /** Held, since the platform forgets levels of loggers that are not referenced. */
+  /**
+   * A strong reference to the Ratis logger. {@code java.util.logging} loses the level of a logger
+   * that is garbage-collected.
+   */
   private static final java.util.logging.Logger HELD = java.util.logging.Logger.getLogger(RATIS);
 
   private QuietLoggers() {}
 
-  /** Before any class of Ratis is loaded. */
+  /**
+   * Sets the log level of Ratis, unless the application has set it. Must be called before any Ratis
+   * class is loaded.
+   */
   static void set() {
     if (HELD.getLevel() == null) {
       HELD.setLevel(Level.SEVERE);
     }
     if (System.getProperty(SIMPLE) == null) {
-      System.setProperty(SIMPLE, "error"); // read when a logger is made
+      // slf4j-simple reads this property when it creates a logger.
+      System.setProperty(SIMPLE, "error");
     }
     Logger logger = LoggerFactory.getLogger(RATIS);
     try {
@@ -35,7 +43,7 @@ final class QuietLoggers {
         case "ch.qos.logback.classic.Logger" -> logback(logger);
         case "org.apache.logging.slf4j.Log4jLogger" -> log4j(logger.getClass().getClassLoader());
         default -> {
-          // an unknown one shows what it is told to
+          // Other logging backends keep their configured level.
         }
       }
     } catch (ReflectiveOperationException | LinkageError other) {

@@ -16,16 +16,19 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms for a read that a majority is still in a given term, so that no later leader had been
- * elected when the read began. Thread-safe.
+ * Confirms for a linearizable read that a majority is still in a given term, which proves that no
+ * newer leader had been elected when the read began. This class is thread-safe.
  *
- * <p>Ratis confirms each commit index with a majority only once, and then answers all further reads
- * at that index at once, also as a leader that has been replaced. So the reading member asks the
- * others for their term itself. The question is a pre-vote that cannot be granted: it changes and
- * writes nothing, and managers of every version answer it.
+ * <p>Ratis confirms each commit index with a majority only once. It answers further reads at that
+ * index immediately, even on a leader that has been replaced. The reading member therefore queries
+ * the terms of the other members itself. The query is a pre-vote that cannot be granted, so it has
+ * no side effects, and managers of every version answer it.
  */
 public final class QuorumCheck {
-  /** Older than every entry, so that no answer resets an election timer. */
+  /**
+   * The last log entry that the pre-votes claim. It is older than every real entry, so a pre-vote
+   * is never granted and never resets an election timer.
+   */
   private static final TermIndex NO_LOG = TermIndex.valueOf(0, 0);
 
   private static final long NO_ANSWER = -1;
@@ -34,22 +37,28 @@ public final class QuorumCheck {
   private final ThreadFactory threads;
   private final Map<RaftPeerId, Peer> peers = new ConcurrentHashMap<>();
 
-  /** Uses at most one thread for each peer at a time. */
+  /**
+   * Creates a quorum check that has at most one query in flight for each peer, each on a thread
+   * from {@code threads}.
+   */
   public QuorumCheck(Division division, ThreadFactory threads) {
     this.division = division;
     this.threads = threads;
   }
 
-  /** Asks all members for their term, by messages that are sent after this call. */
+  /**
+   * Starts querying all members for their terms. Only messages that are sent after this call are
+   * used.
+   */
   public Round begin() {
     Round round = new Round();
     for (RaftPeer member : division.ratis().getRaftConf().getCurrentPeers()) {
-      var unused = round.termOf(member); // the round keeps it
+      var unused = round.termOf(member); // The round stores the future.
     }
     return round;
   }
 
-  /** The answers for one read. Not thread-safe. */
+  /** The terms that the members report for one read. This class is not thread-safe. */
   public final class Round {
     private final Map<RaftPeerId, CompletableFuture<Long>> terms = new HashMap<>();
 
@@ -65,10 +74,11 @@ public final class QuorumCheck {
     }
 
     /**
-     * Completes once a majority of the current members has answered with that term; during a change
-     * of members, a majority of the former ones too.
+     * Waits asynchronously until a majority of the current members has reported the given term.
+     * During a membership change, a majority of the previous members is required too.
      *
-     * @return fails with {@link UnavailableException} once that has become impossible
+     * @return a future that completes on confirmation, or fails with {@link UnavailableException}
+     *     as soon as a majority is no longer possible
      */
     public CompletableFuture<@Nullable Void> confirm(long term) {
       RaftConfiguration members = division.ratis().getRaftConf();
@@ -109,7 +119,10 @@ public final class QuorumCheck {
             + " managers are online. Make sure more than half of the managers are online.");
   }
 
-  /** One question at a time; reads that begin while it is under way share the next one. */
+  /**
+   * Queries one peer for its term, with one request in flight at a time. Reads that start during a
+   * request share the next request.
+   */
   private final class Peer {
     private final RaftPeerId id;
     private @Nullable CompletableFuture<Long> next;
@@ -148,7 +161,7 @@ public final class QuorumCheck {
     }
 
     private void answered(CompletableFuture<Long> answer, long term) {
-      askNext(); // first, since readers continue on this thread
+      askNext(); // Start the next request first, because the waiting reads continue on this thread.
       answer.complete(term);
     }
 

@@ -14,8 +14,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Adapter that tells {@link DiskWatch} how far a member has written. It does not take the member's
- * lock, which Ratis holds while it writes a term.
+ * An adapter that reports a Ratis member's write progress to {@link DiskWatch}. It avoids the
+ * member's lock, which Ratis holds while it writes a new term to disk.
  */
 public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
 
@@ -25,7 +25,8 @@ public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
       return new Written(
           ratis.getRaftLog().getFlushIndex(),
           ratis.getRaftStorage().getMetadataFile().getMetadata().getTerm());
-    } catch (IOException unexpected) { // the file is read once, when the member starts
+      // Ratis reads the metadata file only once, at startup, so this is not expected.
+    } catch (IOException unexpected) {
       throw new UncheckedIOException(unexpected);
     }
   }
@@ -41,7 +42,10 @@ public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
     }
   }
 
-  /** Ratis lists followers and their positions in the same order. */
+  /**
+   * Returns the follower that has written the most entries, if a majority is ahead of this leader's
+   * disk. This relies on Ratis listing the followers and their match indexes in the same order.
+   */
   @Override
   public Optional<String> successor(Written written) {
     long[] positions = ratis.getInfo().getFollowerMatchIndices();

@@ -14,8 +14,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapter that lets {@link LeaderWatch} compare a follower's log with its peers' and start an
- * election.
+ * An adapter that lets {@link LeaderWatch} compare a Ratis follower's log with those of its peers,
+ * and start an election.
  */
 public record RatisFollower(
     RaftServer server, Division division, Function<String, Optional<InetSocketAddress>> addresses)
@@ -31,8 +31,9 @@ public record RatisFollower(
   }
 
   /**
-   * Followers with a newer log stand first, since only they can be elected; among equals the order
-   * of their ids decides. So at most one stands at a time.
+   * Returns the number of followers that should start an election before this follower. Followers
+   * with a newer log go first, because only they can win, and ties are broken by id. This ensures
+   * that only one follower is a candidate at a time.
    */
   @Override
   public int rank() {
@@ -40,7 +41,7 @@ public record RatisFollower(
     return (int) others().filter(peer -> goesBefore(peer, last)).count();
   }
 
-  /** The other followers. */
+  /** Returns the ids of all members except this member and the leader. */
   private Stream<RaftPeerId> others() {
     String leader = division.leader().orElse("");
     return division.ratis().getRaftConf().getCurrentPeers().stream()
@@ -61,7 +62,10 @@ public record RatisFollower(
     }
   }
 
-  /** In the way in which a leader that hands over asks for it. */
+  /**
+   * Starts an election by submitting the request that the leader would send to transfer leadership
+   * to this member.
+   */
   @Override
   public void stand(String leader) throws IOException {
     TermIndex last = division.lastEntry();

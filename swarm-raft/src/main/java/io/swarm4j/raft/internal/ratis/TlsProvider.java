@@ -3,14 +3,18 @@ package io.swarm4j.raft.internal.ratis;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
-/** Chooses who does TLS between nodes. Unless told, Ratis's server insists on its BoringSSL. */
+/**
+ * Selects the TLS implementation for connections between nodes. Without an explicit choice, the
+ * Ratis server requires its bundled BoringSSL.
+ */
 public final class TlsProvider {
 
   private TlsProvider() {}
 
   /**
-   * BoringSSL where it loads: a handshake of Java 17 takes several times as long, which decides
-   * whether thousands of nodes can connect at once. Else the JDK.
+   * Returns BoringSSL if its native library loads, or otherwise the JDK's provider. BoringSSL is
+   * preferred because a handshake in Java 17 takes several times as long, which matters when
+   * thousands of nodes connect at once.
    */
   public static SslProvider available() {
     TransportInitializer.run();

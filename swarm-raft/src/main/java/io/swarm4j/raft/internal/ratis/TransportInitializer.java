@@ -5,19 +5,22 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 
 /**
- * Initializes the classes of Ratis's transport on one thread.
+ * Initializes the classes of Ratis's transport on a single thread.
  *
- * <p>The classes of its shaded Netty depend on each other in cycles. Two members that start at the
- * same time would initialize them from different ends, and deadlock.
+ * <p>The classes of Ratis's shaded Netty have cyclic initialization dependencies. Two members that
+ * start concurrently could initialize them in different orders and deadlock.
  */
 public final class TransportInitializer {
 
   private TransportInitializer() {}
 
-  /** Loads the transport's classes and native libraries; before a server is built. */
+  /**
+   * Loads the transport's classes and native libraries. Must be called before a Ratis server is
+   * built.
+   */
   public static synchronized void run() {
     HostGuard.raise();
-    initialize(GrpcFactory.class); // sets properties that Netty reads
+    initialize(GrpcFactory.class); // GrpcFactory sets system properties that Netty reads.
     initialize(OpenSsl.class);
     initialize(Epoll.class);
   }
