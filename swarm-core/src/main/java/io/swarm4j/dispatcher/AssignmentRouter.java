@@ -27,8 +27,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells each node what the committed state wants of its tasks. A stop goes out when the {@link
- * EndpointGate} lets it. For use on the manager's loop only.
+ * Turns committed task changes into assignments and sends them to the nodes that run the tasks.
+ *
+ * <p>The order to stop a running task is delayed until the {@link EndpointGate} has withdrawn the
+ * task's endpoint and its connections have drained. Stops therefore take longer, but clients are
+ * not sent to a task that is shutting down. The router's only state is the set of delayed stops. It
+ * is confined to the manager's loop.
  */
 final class AssignmentRouter {
   private final Store store;
@@ -40,7 +44,7 @@ final class AssignmentRouter {
   private final Consumer<NodeId> removed;
   private final Set<TaskId> withdrawing = new LinkedHashSet<>();
 
-  /** Tells {@code removed} of each node whose removal is committed. */
+  /** Creates a router that calls {@code removed} for each node whose removal is committed. */
   AssignmentRouter(
       Store store,
       Loop loop,
@@ -58,7 +62,7 @@ final class AssignmentRouter {
     this.removed = removed;
   }
 
-  /** Sends a new session all tasks of its node. */
+  /** Sends the complete set of a node's assignments to its newly opened session. */
   void sendAll(Session session) {
     View view = store.view();
     List<Assignment> all = new ArrayList<>();
@@ -95,7 +99,10 @@ final class AssignmentRouter {
     touched.forEach(Session::flush);
   }
 
-  /** Sends the tasks that were held back until their node had deleted a volume's former data. */
+  /**
+   * Sends a node's assigned tasks again if the deleted record was a pending volume deletion. Tasks
+   * that mount the volume were withheld until the node had deleted the old data.
+   */
   private void releaseAfter(StoredRecord record, View view) {
     NodeId node = PendingDeletions.node(record);
     if (node != null) {
@@ -122,7 +129,10 @@ final class AssignmentRouter {
     }
   }
 
-  /** The one place where assignments are made, so that every fenced task passes its lease. */
+  /**
+   * Builds the assignment of a task. All assignments must be built here, so that {@link Leases}
+   * decides for every fenced task whether the session may run it.
+   */
   private Assignment assignment(Session session, View view, Task task) {
     return AssignmentSource.of(
         view, view.specOf(task).isFenced() ? leases.present(session, view, task) : task);
@@ -153,7 +163,7 @@ final class AssignmentRouter {
       return;
     }
     if (after.state().isBefore(TaskState.ASSIGNED) || after.state().isTerminal()) {
-      return; // not for the node yet, or over there already
+      return; // The task is not assigned yet, or has already terminated.
     }
     if (PendingDeletions.blocks(commit.after(), after)) {
       return;
@@ -178,9 +188,11 @@ final class AssignmentRouter {
   }
 
   /**
-   * Whether the stop of a task must not go out yet; it does as soon as the task's endpoint is
-   * withdrawn. A task that is not running yet has no endpoint, and without its stop its node might
-   * start it beside the task that has the slot.
+   * Checks whether the order to stop a task must be delayed, and if so, arranges to send the order
+   * once the task's endpoint is withdrawn.
+   *
+   * <p>The stop of a task that is not running yet is never delayed. Such a task has no endpoint,
+   * and its node might otherwise start it next to another task of the same slot.
    */
   private boolean mustHold(Task task, long revision) {
     if (task.state() != TaskState.RUNNING) {
@@ -206,7 +218,10 @@ final class AssignmentRouter {
     }
   }
 
-  /** Tells a task's node once more what is wanted of it, unless its stop is held back. */
+  /**
+   * Sends the current assignment of a task to its node again, unless the task's stop is being
+   * delayed.
+   */
   void resend(TaskId id) {
     Task task = store.view().task(id);
     if (!withdrawing.contains(id) && task != null && task.nodeId() != null) {
@@ -218,7 +233,7 @@ final class AssignmentRouter {
     }
   }
 
-  /** This manager no longer leads. */
+  /** Discards the delayed stops when this manager loses leadership. */
   void end() {
     withdrawing.clear();
   }

@@ -27,7 +27,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Puts together what a node needs to run a task, and nothing beyond that. */
+/**
+ * Builds the {@link Assignment} of a task from the state: the task with its spec, networks, secrets
+ * and configs. A node receives only the data that it needs to run the task. This class is
+ * stateless.
+ */
 final class AssignmentSource {
   private AssignmentSource() {}
 
@@ -62,7 +66,10 @@ final class AssignmentSource {
         : spec.withTask(spec.task().withContainer(container.withStopGracePeriod(grace)));
   }
 
-  /** The spec with the parameters of the task's run, if it is one of a job, as variables. */
+  /**
+   * Adds the parameters of a job run to the spec as environment variables. Returns the spec
+   * unchanged if the task's run has no parameters.
+   */
   private static ServiceSpec withParameters(View view, Task task, ServiceSpec spec) {
     Service service = view.service(task.serviceId());
     JobStatus job = service == null ? null : service.job();
@@ -78,8 +85,8 @@ final class AssignmentSource {
   }
 
   /**
-   * The files of a task; of one that was told to start long ago only those that may change while it
-   * runs.
+   * Returns the secret and config files of a task. For a task that has already started, returns
+   * only the files that can be updated while the task runs.
    */
   private static List<TaskFile> files(View view, Task task, ContainerSpec container) {
     if (!task.isDesiredAlive()
@@ -105,13 +112,17 @@ final class AssignmentSource {
   }
 
   /**
-   * Whether its node may know of it: one that is bound to a node still has to be assigned to it.
+   * Checks whether a task has been assigned to its node and has not terminated. A task can be bound
+   * to a node before it is assigned, and the node does not know the task until then.
    */
   private static boolean isWithItsNode(Task task) {
     return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED);
   }
 
-  /** Tasks on nodes whose running files a new version of a secret or config replaces. */
+  /**
+   * Returns the assigned tasks whose files must be updated in place for a new version of a secret
+   * or config.
+   */
   static List<Task> refreshedBy(View view, PayloadVersion news) {
     Predicate<ServiceSpec> follows =
         spec ->

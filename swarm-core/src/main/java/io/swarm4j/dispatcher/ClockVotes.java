@@ -11,11 +11,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes what managers say of their clocks to the leader's {@link SwarmClock}. Managers in one JVM
- * have one clock, and a plain loop. For use on the manager's loop only.
+ * Passes the clock readings that managers send with their heartbeats to the leader's {@link
+ * SwarmClock}. Does nothing if the managers share one JVM, because they then have one clock and use
+ * a plain loop. This class is confined to the manager's loop.
  */
 record ClockVotes(Store store, Loop loop) {
-  /** A node has told its time; one of an earlier version has not, and agrees with the leader. */
+  /**
+   * Records the clock reading of a node if the node is a manager. Nodes of earlier versions send no
+   * reading, and are assumed to agree with the leader's clock.
+   */
   void add(NodeId id, @Nullable Instant reading) {
     if (loop instanceof SwarmClock clock && isManager(store.view().node(id))) {
       Set<NodeId> managers =
@@ -31,7 +35,7 @@ record ClockVotes(Store store, Loop loop) {
     return node != null && node.role() == Node.NodeRole.MANAGER;
   }
 
-  /** This manager no longer leads. */
+  /** Discards all clock readings when this manager loses leadership. */
   void end() {
     if (loop instanceof SwarmClock clock) {
       clock.forgetVotes();

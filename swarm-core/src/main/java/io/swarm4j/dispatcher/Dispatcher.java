@@ -32,11 +32,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's switchboard: knows which nodes are in reach, tells each what to run, and takes in
- * what they report.
+ * The leader's side of the node protocol. The dispatcher tracks which nodes are reachable, sends
+ * each node its task assignments, and writes the status that nodes report to the store.
  *
- * <p>Only committed changes go out. A stop goes out when the {@link EndpointGate} lets it. All
- * methods run on the manager's loop; a {@link Peer} may be talked to from any thread.
+ * <p>It owns the sessions of the nodes and the leases of fenced tasks. Both exist only in the
+ * leader's memory. Heartbeats therefore cause no writes to the log, but all nodes must register
+ * again after a change of leader.
+ *
+ * <p>Only committed changes are sent to nodes, and the order to stop a task waits for the {@link
+ * EndpointGate}. The dispatcher runs on the manager's loop. A {@link Peer} may be called from any
+ * thread.
  */
 public final class Dispatcher implements Reconciler {
 
@@ -57,12 +62,16 @@ public final class Dispatcher implements Reconciler {
   private @Nullable Control control;
   private long lastSession;
 
-  /** Makes a dispatcher that follows the commits of {@code store}. */
+  /** Creates a dispatcher that listens to the commits of {@code store}. */
   public Dispatcher(Store store, Loop loop, EndpointGate gate) {
     this(store, loop, gate, List::of);
   }
 
-  /** The same for a manager whose log tells which {@code managers} answer. */
+  /**
+   * Creates a dispatcher for a manager with a replicated log.
+   *
+   * @param managers returns the members of the log, and whether each member is reachable
+   */
   Dispatcher(Store store, Loop loop, EndpointGate gate, Supplier<List<? extends Member>> managers) {
     this.store = store;
     this.loop = loop;
@@ -81,12 +90,18 @@ public final class Dispatcher implements Reconciler {
         });
   }
 
-  /** Tells the dispatcher through which loop it writes; before the store is opened. */
+  /**
+   * Sets the control loop through which the dispatcher writes. Must be called before the store is
+   * opened.
+   */
   public void attach(ControlLoop newControlLoop) {
     controlLoop = newControlLoop;
   }
 
-  /** Streams to the tasks of the nodes that have a session with this manager. Any thread. */
+  /**
+   * Returns an interface for opening streams to tasks on the nodes that have a session with this
+   * manager. May be called from any thread.
+   */
   public NodeStreams streams() {
     return (node, request, credit, receiver) -> {
       if (request instanceof TaskRequest.Connect connect) {
@@ -124,7 +139,7 @@ public final class Dispatcher implements Reconciler {
             });
   }
 
-  /** One end of a connection with a node. */
+  /** The manager's end of a connection from a node. */
   public final class Peer {
     private final Consumer<ToNode> out;
     private volatile @Nullable Session session;
@@ -134,16 +149,17 @@ public final class Dispatcher implements Reconciler {
       this.out = out;
     }
 
-    /** Takes what the node says. Any thread. */
+    /** Handles a message from the node. May be called from any thread. */
     public void hear(ToManager message) {
       if (message instanceof ToManager.StreamPart part) {
-        streams.handle(session, part); // not by way of the loop, which has better things to do
+        // Stream data bypasses the manager's loop, so that it does not delay other work.
+        streams.handle(session, part);
       } else {
         loop.execute(() -> Dispatcher.this.handle(this, message));
       }
     }
 
-    /** The connection broke. Any thread. */
+    /** Notifies the dispatcher that the connection was closed. May be called from any thread. */
     public void closed() {
       loop.execute(
           () -> {
@@ -157,9 +173,9 @@ public final class Dispatcher implements Reconciler {
   }
 
   /**
-   * A node has connected. Any thread.
+   * Accepts a new connection from a node. May be called from any thread.
    *
-   * @param out takes what the manager says; called on any thread, must not block
+   * @param out sends a message to the node; it is called on any thread and must not block
    */
   public Peer accept(Consumer<ToNode> out) {
     return new Peer(out);
@@ -213,7 +229,8 @@ public final class Dispatcher implements Reconciler {
       return;
     }
     Session open = sessions.of(unfit.node());
-    if (open != null && !unfit.ended().isEmpty()) { // its goodbye was overtaken, or lost
+    // The node's goodbye message was lost, or this message has overtaken it.
+    if (open != null && !unfit.ended().isEmpty()) {
       open.send(new ToNode.Refused(unfit.why()));
       liveness.disconnected(open, unfit.why());
     }
@@ -286,11 +303,15 @@ public final class Dispatcher implements Reconciler {
   private void report(Session session, ToManager.Report report) {
     ControlLoop writes = controlLoop;
     if (writes == null || sessions.isRegistering(session.node)) {
-      return; // the next session, which may be of another life of the node, reports all again
+      // A new session is being opened, possibly by a restarted node. It will report all tasks
+      // again.
+      return;
     }
     for (ToManager.TaskReport task : report.tasks()) {
       if (leases.claim(session, task.task()) && !task.status().state().isTerminal()) {
-        router.resend(task.task()); // to an agent of version 0.2.0, which has no inventory
+        // Agents of version 0.2.0 send no task inventory, so they claim a fenced task by reporting
+        // it.
+        router.resend(task.task());
       }
     }
     List<Sample> usage = report.sequence() > session.lastReport ? report.usage() : List.of();
@@ -318,7 +339,10 @@ public final class Dispatcher implements Reconciler {
     }
   }
 
-  /** What a node says of itself, but for a name that is none. */
+  /**
+   * Returns the description that a node has reported, but keeps the stored host name if the
+   * reported name is invalid.
+   */
   private static NodeDescription accepted(NodeDescription news, Node node) {
     return HostNames.isValid(news.hostname())
         ? news

@@ -13,14 +13,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * For how long this manager has known each node to be down, whether it leads or follows. A new
- * leader thus continues the count without trusting the clock of the former.
+ * Measures how long each node has been down, on this manager's monotonic clock. Followers measure
+ * it too, so a new leader can continue the count without trusting the clock of the previous leader.
  */
 final class Downtimes {
   private final Loop loop;
   private final Map<NodeId, Outage> outages = new HashMap<>();
 
-  /** The stamp only tells one outage of a node from the next. */
+  /**
+   * One period in which a node is down.
+   *
+   * @param stamp the stored timestamp, which is used only to distinguish two outages of a node
+   * @param seen when this manager first saw the outage
+   */
   private record Outage(Instant stamp, MonotonicTime seen) {}
 
   Downtimes(Loop loop) {
@@ -37,7 +42,10 @@ final class Downtimes {
     }
   }
 
-  /** The downtime of a node that is down; it begins now if this manager has not seen it yet. */
+  /**
+   * Returns how long a node has been down. If this manager has not seen the outage before, the
+   * count starts now.
+   */
   Duration of(Node down) {
     return outage(down).seen.until(MonotonicTime.now(loop));
   }

@@ -5,22 +5,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Holds the stop signal of a task back until no balancer sends it new connections and the open ones
- * have drained.
+ * Delays the stop signal of a task until no load balancer sends the task new connections and its
+ * open connections have drained. This makes stops slower, but keeps updates from breaking clients'
+ * connections.
  */
 @FunctionalInterface
 public interface EndpointGate {
 
   /**
-   * Asks whether a task may be stopped.
+   * Returns a stage that completes when a task may be stopped.
    *
-   * @param task a running task that shall end, as of {@code revision}
-   * @param revision from which on the task's endpoint is no longer part of the state
-   * @return completes, on any thread, when its endpoint is withdrawn everywhere or the time for
-   *     that is over; never fails
+   * @param task a running task that is to be stopped, as of {@code revision}
+   * @param revision the first revision whose state no longer contains the task's endpoint
+   * @return a stage that completes, on any thread, when the endpoint has been withdrawn everywhere
+   *     or the withdrawal has timed out; it never fails
    */
   CompletionStage<Void> withdrawn(Task task, long revision);
 
-  /** No endpoints to withdraw. */
+  /** A gate that never delays a stop, for swarms that have no endpoints to withdraw. */
   EndpointGate OPEN = (task, revision) -> CompletableFuture.completedFuture(null);
 }

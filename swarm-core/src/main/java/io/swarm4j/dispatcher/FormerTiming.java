@@ -22,18 +22,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits out the leases that the current state does not account for. For use on the manager's loop
- * only.
+ * Makes the leader wait for leases that cannot be derived from the current state. There are two
+ * cases:
  *
- * <p>After the heartbeat period or the failover time was shortened, a node that has not heard of
- * the change goes by the former setting, so leases stay long. After a recovery, a node may hold a
- * task that was lost with the last changes, so no fenced task starts until that must have ended.
- * {@link FormerLeases} hands both on to the next leader.
+ * <ul>
+ *   <li>After the heartbeat period or the failover time has been shortened, a node that has not
+ *       received the change still uses the old setting. Leases therefore keep their old length for
+ *       a while.
+ *   <li>After a recovery, a node may run a fenced task that is missing from the recovered state. No
+ *       fenced task starts until the lease of such a task must have expired.
+ * </ul>
+ *
+ * <p>In both cases failover is slower for a while, so that a slot never has two running tasks. The
+ * remaining wait is stored as {@link FormerLeases}, which lets the next leader continue it. This
+ * class is confined to the manager's loop.
  */
 final class FormerTiming {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-  /** Heartbeat periods after which a node acts on its silence, with their jitter, and one more. */
+  /**
+   * The number of heartbeat periods for which a node may continue to use the old setting. This
+   * covers the periods after which the node reacts to missing responses, their jitter, and one
+   * extra period.
+   */
   private static final int BEATS = 3;
 
   private final Loop loop;
@@ -61,7 +72,10 @@ final class FormerTiming {
     }
   }
 
-  /** The end of a task's fence, or the later one that a former setting may give it. */
+  /**
+   * Returns the time by which a fenced task must have stopped. This is {@code end}, or a later time
+   * if the task's node may still use an older and longer timing.
+   */
   MonotonicTime extend(MonotonicTime end, State state, Task task) {
     return until != null && state.specOf(task).isFenced()
         ? end.max(until.plus(state.stopGraceOf(task)))
@@ -71,7 +85,7 @@ final class FormerTiming {
   void clusterChanged(Cluster before, Cluster after, Transaction tx) {
     if (!Objects.equals(before.longerBeatsUntil(), after.longerBeatsUntil())
         && before.spec().equals(after.spec())) {
-      return; // its own write
+      return; // This change was written by this class.
     }
     Duration former = formerLease(before.spec(), after.spec(), tx);
     if (former != null) {
@@ -94,7 +108,10 @@ final class FormerTiming {
     timer = Objects.requireNonNull(control).after(now.until(until), this::settle);
   }
 
-  /** Spares later leaders the wait, once it extends the fence of no task. */
+  /**
+   * Clears the stored wait once it no longer extends the lease of any task, so that later leaders
+   * do not wait again. Otherwise schedules another check.
+   */
   private void settle(Transaction tx) {
     MonotonicTime now = MonotonicTime.now(loop);
     MonotonicTime last = until == null ? now : until;
@@ -115,9 +132,10 @@ final class FormerTiming {
   }
 
   /**
-   * When a lost task has ended at the latest: its node loses the lease, or renews it at the last
-   * moment and is told to stop the task, with its whole grace period. Without any fenced service,
-   * one may have been lost, too.
+   * Returns the longest time for which a fenced task that is missing from the recovered state can
+   * keep running. In the worst case, its node renews the lease at the last moment, is ordered to
+   * stop the task, and uses the whole grace period. The result is positive even without fenced
+   * services, because a whole service may have been lost.
    */
   private static Duration longestLostLease(State state) {
     NodeTiming timing = NodeTiming.of(state.cluster().spec());
@@ -138,7 +156,10 @@ final class FormerTiming {
     timer.cancel();
   }
 
-  /** How long a node with the former settings may keep a task; null if the new ones cover that. */
+  /**
+   * Returns how long a node that still uses the old settings may keep a fenced task, or null if the
+   * new settings already cover that time.
+   */
   private static @Nullable Duration formerLease(
       ClusterSpec before, ClusterSpec after, Transaction tx) {
     Duration was = before.failover();
@@ -150,7 +171,9 @@ final class FormerTiming {
     if (is == null) {
       return after.heartbeatPeriod().compareTo(before.heartbeatPeriod()) < 0 ? beats : null;
     }
-    Duration longest = null; // later tasks go to new sessions only: NodeLiveness.committed
+    // Only existing tasks count. Later tasks are sent to new sessions, which know the new setting
+    // (see NodeLiveness.committed).
+    Duration longest = null;
     for (Task task : tx.tasks()) {
       if (!task.state().isTerminal() && tx.specOf(task).disconnect() instanceof Fence fence) {
         Duration own = fence.after().plus(beats);

@@ -28,21 +28,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's account of which session holds each fenced task, and until when. For use on the
- * manager's loop only.
+ * Tracks on the leader which session holds each fenced task, and until when. A fenced task is a
+ * task that must have stopped before its replacement starts. Its node runs it only while heartbeats
+ * renew its lease.
  *
- * <p>A fenced task is given to one session. Another session gets it only by showing that its
- * process has the task already; to any other it is presented as ended, so that it can neither start
- * the task nor report its end. A task therefore ends in the state in two ways: its own process says
- * so, or its lease runs out here. Neither depends on what becomes of the node's record.
+ * <p>A fenced task is given to one session. Another session can take it over only by showing that
+ * its process already has the task. All other sessions see the task as terminated, so they can
+ * neither start it nor report its exit. The stored task therefore terminates in only two ways: its
+ * own process reports that, or its lease expires here. Changes of the node's record have no effect
+ * on this.
  *
- * <p>A node counts a lease from the moment at which it sent a heartbeat, and the leader from the
- * later moment at which it heard it. A leader deducts the time since a majority last confirmed it,
- * so no lease of a former leader begins after the election of the next, which counts all leases
- * from its own beginning. Both sides use monotonic clocks, which need not agree.
+ * <p>A node measures a lease from the moment when it sent a heartbeat, and the leader from the
+ * later moment when it received that heartbeat. The leader deducts the time since a majority last
+ * confirmed its leadership, so no lease of a deposed leader begins after the next election. A new
+ * leader measures all leases from the start of its own term. Both sides use monotonic clocks, which
+ * need not agree.
  *
- * <p>A closed connection never ends a lease. A proxy, a firewall or a failed handshake closes it
- * just as the end of the process does, and the process behind it would keep working.
+ * <p>A closed connection never ends a lease, even though this makes failover slower. A proxy, a
+ * firewall or a failed handshake can close the connection while the process behind it keeps
+ * running.
+ *
+ * <p>This class is confined to the manager's loop.
  */
 final class Leases {
   private static final String EXPIRED = "the lease of its node has expired";
@@ -55,18 +61,18 @@ final class Leases {
   private final Map<TaskId, Lease> leases = new LinkedHashMap<>();
   private @Nullable ControlLoop writes;
 
-  /** Of one fenced task that is assigned and has not ended. */
+  /** The lease of a fenced task that is assigned to a node and has not terminated. */
   private static final class Lease {
     private final Task task;
     private final Duration after;
 
-    /** Whether a process may have the task. */
+    /** Whether the task may have been sent to a node, by this leader or an earlier one. */
     private boolean given;
 
-    /** The session that has it; null if there is none, or it was one of a former leader. */
+    /** The session that holds the task, or null if no session of this leader has held it yet. */
     private @Nullable Session holder;
 
-    /** When this leader learnt of the task. */
+    /** The time when this leader started to track the task. */
     private final MonotonicTime since;
 
     private boolean expired;
@@ -80,7 +86,12 @@ final class Leases {
     }
   }
 
-  /** Tells {@code silent} of a node whose session is still open when a lease of it expires. */
+  /**
+   * Creates the lease table.
+   *
+   * @param silent called with the id of a node whose session is still open when one of its leases
+   *     expires
+   */
   Leases(Store store, Loop loop, Sessions sessions, Consumer<NodeId> silent) {
     this.store = store;
     this.loop = loop;
@@ -89,7 +100,10 @@ final class Leases {
     this.formerTiming = new FormerTiming(loop);
   }
 
-  /** This manager begins to lead: any process may hold any fenced task, from now on. */
+  /**
+   * Starts to track all assigned fenced tasks when this manager becomes the leader. Any of them may
+   * be running, so each lease is measured from now.
+   */
   void begin(Control control, ControlLoop controlLoop, Transaction tx) {
     writes = controlLoop;
     formerTiming.begin(control, tx);
@@ -100,7 +114,10 @@ final class Leases {
     formerTiming.clusterChanged(before, after, tx);
   }
 
-  /** The assignment of a task is committed, and no node has heard of it yet. */
+  /**
+   * Starts to track a fenced task whose assignment was just committed and has not been sent to its
+   * node yet.
+   */
   void assigned(State state, Task task) {
     if (writes != null && !leases.containsKey(task.id())) {
       track(state, task, false);
@@ -117,7 +134,10 @@ final class Leases {
     }
   }
 
-  /** The end or deletion of a task is committed; returns whether its lease had expired. */
+  /**
+   * Stops tracking a task whose termination or deletion was committed, and returns whether its
+   * lease had expired.
+   */
   boolean ended(TaskId task) {
     Lease lease = leases.remove(task);
     if (lease == null) {
@@ -128,8 +148,11 @@ final class Leases {
   }
 
   /**
-   * A session has named a task in its inventory or in a report, which only the process can that was
-   * given the task. Returns whether that makes the session its holder.
+   * Makes a session the holder of a fenced task's lease, unless the lease has expired or belongs to
+   * another node. A session claims a task by listing it in its inventory or in a report, which only
+   * the process that received the task can do.
+   *
+   * @return whether the session has become the holder by this call
    */
   boolean claim(Session session, TaskId task) {
     Lease lease = leases.get(task);
@@ -144,7 +167,10 @@ final class Leases {
     return true;
   }
 
-  /** A fenced task as a session may hear of it. */
+  /**
+   * Returns the form in which a fenced task is sent to a session. Only the holder of the lease
+   * receives a task that it may run. Other sessions receive the task as orphaned.
+   */
   Task present(Session session, State state, Task task) {
     if (task.state().isTerminal()) {
       return task.isDesiredAlive() ? task.withDesiredState(TaskState.SHUTDOWN) : task;
@@ -158,8 +184,9 @@ final class Leases {
         return awaitsLostLeases(state, task) ? task.withDesiredState(TaskState.READY) : task;
       }
       if (session.isOfSoleProcess()) {
-        // No other process can have it. An agent reports the end of a started task that it does not
-        // know, so nothing starts twice with one token.
+        // No other process can have the task. It is marked as started, and an agent reports a
+        // started task that it does not know as terminated. No task therefore starts twice with the
+        // same fencing token.
         claim(session, task.id());
         return task.state().isBefore(TaskState.STARTING)
             ? task.withStatus(task.status().withState(TaskState.STARTING))
@@ -170,7 +197,10 @@ final class Leases {
         .withDesiredState(task.isDesiredAlive() ? TaskState.READY : task.desiredState());
   }
 
-  /** Whether a fenced task must not start yet, because the state was recovered. */
+  /**
+   * Checks whether a fenced task must not start yet, because the state was recovered and tasks that
+   * are missing from it may still hold leases.
+   */
   static boolean awaitsLostLeases(State state, Task task) {
     return task.isDesiredAlive()
         && task.state().isBefore(TaskState.STARTING)
@@ -185,7 +215,10 @@ final class Leases {
     return MonotonicTime.now(loop).until(formerTiming.extend(end, state, lease.task));
   }
 
-  /** One timer a task, checked when it is due: a heartbeat costs a store to a field. */
+  /**
+   * Schedules the next expiry check of a lease. The deadline is recomputed when the timer fires, so
+   * a heartbeat only has to update a timestamp.
+   */
   private void checkAfter(Lease lease, Duration wait) {
     MonotonicTime due = MonotonicTime.now(loop).plus(wait);
     lease.timer = loop.schedule(wait, () -> check(lease, due));
@@ -195,11 +228,13 @@ final class Leases {
     View view = store.view();
     Duration beat = NodeTiming.of(view.cluster().spec()).heartbeat();
     Duration left =
-        view.task(lease.task.id()) == null ? beat : remaining(view, lease); // not committed yet
+        // A task that is missing from the view has not been committed yet.
+        view.task(lease.task.id()) == null ? beat : remaining(view, lease);
     if (left.compareTo(Duration.ZERO) > 0) {
       checkAfter(lease, left);
     } else if (due.plus(beat).isBefore(MonotonicTime.now(loop))) {
-      checkAfter(lease, beat); // this manager stood still: what nodes said meanwhile comes first
+      // The timer fired late, so this manager was paused. Process queued heartbeats first.
+      checkAfter(lease, beat);
     } else {
       expire(lease);
     }
@@ -209,7 +244,8 @@ final class Leases {
     lease.expired = true;
     NodeId node = Objects.requireNonNull(lease.task.nodeId());
     if (lease.holder != null && sessions.isOpen(lease.holder)) {
-      silent.accept(node); // first, so that the successor is placed elsewhere
+      // Mark the node as down first, so that the replacement is scheduled on another node.
+      silent.accept(node);
     }
     boolean restarted = sessions.of(node) != null;
     Objects.requireNonNull(writes).offer(tx -> end(tx, lease.task.id(), node, restarted));
@@ -233,7 +269,7 @@ final class Leases {
                 task.status().container())));
   }
 
-  /** This manager no longer leads. */
+  /** Discards all leases and their timers when this manager loses leadership. */
   void end() {
     writes = null;
     leases.values().forEach(lease -> lease.timer.cancel());

@@ -5,7 +5,10 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import java.util.function.Consumer;
 
-/** The direct way to a dispatcher in the same JVM. */
+/**
+ * Connects an agent to a dispatcher in the same JVM by direct method calls, without serialization
+ * or a network. It has no state or thread of its own.
+ */
 public record LocalManagers(Dispatcher dispatcher) implements Managers {
 
   @Override

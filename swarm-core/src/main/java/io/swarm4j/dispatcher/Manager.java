@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One manager: its copy of the state and, while it leads, the components that keep the swarm going.
+ * A manager of the swarm. It holds a replica of the state and, while it is the leader, runs the
+ * dispatcher and the reconcilers.
  */
 public final class Manager {
   private static final Duration SETTLING = Duration.ofMillis(5);
@@ -32,10 +33,10 @@ public final class Manager {
       CompletableFuture.completedFuture(null);
 
   /**
-   * Puts a manager together; {@link #open} lets it begin.
+   * Creates a manager, which starts when {@link #open} is called.
    *
-   * @param components what follows up on the dispatcher's writes, in this order; of no other
-   *     manager
+   * @param components the reconcilers, which run after the dispatcher in the given order; they must
+   *     not be shared with another manager
    */
   public Manager(
       Loop loop, Chance chance, Log log, EndpointGate gate, List<? extends Reconciler> components) {
@@ -53,12 +54,12 @@ public final class Manager {
     this.dispatcher.attach(control);
   }
 
-  /** Reads what the log holds and starts to follow it. */
+  /** Loads the state from the log, and starts to apply new log entries. */
   public void open() {
     store.open();
   }
 
-  /** On which all of it runs. */
+  /** Returns the loop on which the store, the dispatcher and the reconcilers run. */
   public Loop loop() {
     return loop;
   }
@@ -75,28 +76,37 @@ public final class Manager {
     return control;
   }
 
-  /** Whether it leads, as far as other threads can know. Any thread. */
+  /**
+   * Returns whether this manager is the leader. May be called from any thread, but outside the
+   * manager's loop the result can be stale.
+   */
   public boolean isLeading() {
     return leading;
   }
 
-  /** A number that differs for each time that it leads; 0 while it does not. Any thread. */
+  /**
+   * Returns a number that identifies this manager's current period of leadership, or 0 if it is not
+   * the leader. May be called from any thread.
+   */
   public long leadership() {
     return leading ? leaderships.get() : 0;
   }
 
   /**
-   * Whether it leads, and the first changes of its leadership are committed. Until then the state
-   * lists nodes as connected that were so to an earlier leader. Any thread.
+   * Returns whether this manager is the leader and has committed the first changes of its term.
+   * Until then, the state may list nodes as connected that were connected to the previous leader.
+   * May be called from any thread.
    */
   public boolean isEstablished() {
     return leading && begun.isDone();
   }
 
   /**
-   * Ends all components, so that nothing more is written. Any thread.
+   * Stops all reconcilers, so that this manager writes nothing more. The store stays open. May be
+   * called from any thread.
    *
-   * @return completes on the loop once all that was written is committed, or has failed
+   * @return a stage that completes on the manager's loop once all pending writes have been
+   *     committed or have failed
    */
   public CompletionStage<@Nullable Void> rest() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -117,9 +127,9 @@ public final class Manager {
   }
 
   /**
-   * Gives up leadership and ends all components, gracefully. Any thread.
+   * Gives up leadership, closes the store and stops all reconcilers. May be called from any thread.
    *
-   * @return completes on the loop, which may be closed then
+   * @return a stage that completes on the manager's loop, after which the loop may be closed
    */
   public CompletionStage<@Nullable Void> end() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();

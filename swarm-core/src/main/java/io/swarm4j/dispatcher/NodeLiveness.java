@@ -36,11 +36,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers heartbeats, and decides from their absence which nodes are disconnected or down. For use
- * on the manager's loop only.
+ * Responds to heartbeats, and marks nodes as disconnected or down when their heartbeats stop.
+ *
+ * <p>Heartbeat times, timers and registration counts exist only in the leader's memory, and only
+ * changes of a node's state are written to the log. A new leader therefore marks all nodes that are
+ * not down as unknown, and gives them time to register again. This class is confined to the
+ * manager's loop.
  */
 final class NodeLiveness {
-  /** How many orders to delete data a node gets at a time. */
+  /** The maximum number of volume deletion orders in one heartbeat response. */
   private static final int MAX_DELETIONS = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -50,7 +54,10 @@ final class NodeLiveness {
   private static final String CLOSING = "the node is shutting down";
   private static final double HEARTBEAT_JITTER = 0.1;
 
-  /** Agents take a spread of 500 ms for a swarm that is large enough for {@link ReconnectGrace}. */
+  /**
+   * The time per open session over which nodes spread their reconnection attempts. Agents interpret
+   * a total spread of 500 ms as a swarm that is large enough for {@link ReconnectGrace}.
+   */
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 
   private static final int MAX_REGISTRATIONS = 3;
@@ -78,7 +85,7 @@ final class NodeLiveness {
     store.onCommit(downtimes::committed);
   }
 
-  /** Tells a node that its session is open, and awaits its heartbeats. */
+  /** Confirms a newly opened session to its node, and starts to monitor the node's heartbeats. */
   void opened(Session session) {
     disconnectedAt.remove(session.node);
     session.lastHeard = MonotonicTime.now(loop);
@@ -118,7 +125,10 @@ final class NodeLiveness {
     }
   }
 
-  /** A node that is closing gets no more tasks, but keeps its lease until its own have ended. */
+  /**
+   * Marks a node that is shutting down as disconnected, so that it receives no new tasks. The
+   * session stays open, so the node keeps its lease until its tasks have stopped.
+   */
   private void markClosing(Transaction tx, Session session) {
     Node node = tx.node(session.node);
     if (node != null && sessions.isOpen(session) && !sessions.isRegistering(node.id())) {
@@ -126,7 +136,10 @@ final class NodeLiveness {
     }
   }
 
-  /** A node has been silent for longer than its lease. */
+  /**
+   * Closes the session of a node that has sent no heartbeat for longer than its lease, and marks
+   * the node as down.
+   */
   void leaseExpired(NodeId id) {
     silence.cancel(id);
     sessions.refuse(id, SILENT, new ToNode.Refused("its lease has expired"));
@@ -150,7 +163,11 @@ final class NodeLiveness {
     }
   }
 
-  /** A node that is unreachable for long stays so, for the reason that it tells now. */
+  /**
+   * Records that a node has reported that it cannot run tasks, and marks the node as disconnected.
+   * A node that is already down or disconnected keeps that state, and only its status message
+   * changes.
+   */
   void markUnfit(Transaction tx, NodeId id, String why) {
     Node node = tx.node(id);
     if (node == null || sessions.isConnected(id)) {
@@ -169,7 +186,10 @@ final class NodeLiveness {
     }
   }
 
-  /** Attempts that are refused do not count, so that a node that keeps trying is not locked out. */
+  /**
+   * Checks whether a node has exceeded the rate limit for registrations, and counts the attempt if
+   * it has not. Rejected attempts are not counted, so a node that keeps retrying is not locked out.
+   */
   boolean tooOften(NodeId node) {
     ArrayDeque<MonotonicTime> recent =
         registrations.computeIfAbsent(node, id -> new ArrayDeque<>());
@@ -207,7 +227,11 @@ final class NodeLiveness {
     return present == null ? period : present.chance().jitter(period, HEARTBEAT_JITTER);
   }
 
-  /** Leaves a node that has lost its connection alone half of its grace to come back. */
+  /**
+   * Returns the time over which nodes should spread their reconnection attempts. It is capped at
+   * half of the heartbeat timeout, so a node that alone has lost its connection still has the other
+   * half to reconnect.
+   */
   private Duration spread() {
     Duration wanted = SPREAD_PER_SESSION.multipliedBy(sessions.size());
     Duration most = grace(DockerTiming.GRACE_BEATS).dividedBy(2);
@@ -218,7 +242,10 @@ final class NodeLiveness {
     return period().multipliedBy(beats);
   }
 
-  /** One timer a session, looked at when it is due: a heartbeat costs a store to a field. */
+  /**
+   * Schedules the next heartbeat check of a session. The deadline is recomputed when the timer
+   * fires, so a heartbeat only has to update a timestamp.
+   */
   private void watch(Session session, Duration wait) {
     MonotonicTime due = MonotonicTime.now(loop).plus(wait);
     session.expiry = loop.schedule(wait, () -> check(session, due));
@@ -232,11 +259,12 @@ final class NodeLiveness {
     Duration silent = session.lastHeard.until(now);
     Duration grace = grace(DockerTiming.GRACE_BEATS);
     if (silence.isRunning(session.node)) {
-      watch(session, grace); // the lease decides
+      watch(session, grace); // With a failover time, the lease timer detects the failure.
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));
     } else if (due.plus(period()).isBefore(now)) {
-      watch(session, period()); // this manager stood still: what nodes said meanwhile comes first
+      // The timer fired late, so this manager was paused. Process queued heartbeats first.
+      watch(session, period());
     } else {
       sessions.refuse(
           session.node,
@@ -260,7 +288,7 @@ final class NodeLiveness {
     }
   }
 
-  /** Notes that a node is unreachable, unless it has come back meanwhile. */
+  /** Sets the state of an unreachable node, unless the node has reconnected in the meantime. */
   private void mark(Transaction tx, NodeId id, NodeState state, String message) {
     Node node = tx.node(id);
     if (node == null || node.status().state() == state || sessions.isConnected(id)) {
@@ -297,8 +325,8 @@ final class NodeLiveness {
   }
 
   /**
-   * Tasks of a node that stays down are orphaned after a day, so that they do not hold their slot's
-   * history for ever.
+   * Schedules the tasks of a down node to be marked as orphaned if the node stays down for {@code
+   * ClusterSpec.orphanAfter}. They would otherwise remain in the history of their slots forever.
    */
   private void giveUpLater(Node node) {
     Control present = control;
@@ -318,8 +346,9 @@ final class NodeLiveness {
   }
 
   /**
-   * When the swarm gets a failover time, all nodes register again and learn it. With Docker's
-   * timing one could otherwise start a fenced task, and keep it longer than the leader now waits.
+   * Makes all nodes register again when a commit enables the failover time, so that they learn the
+   * new timing. A node that still used Docker's timing could otherwise start a fenced task and keep
+   * it running for longer than the leader now waits.
    */
   void committed(Commit commit) {
     for (Change change : commit.changes()) {
@@ -344,7 +373,7 @@ final class NodeLiveness {
     }
   }
 
-  /** A node is no member any more. */
+  /** Closes the session of a node that was removed from the swarm, and discards its timers. */
   void removed(NodeId node) {
     sessions.refuse(node, "node was removed", ToNode.Refused.NO_MEMBER);
     forgetRegistrations(node);
@@ -356,12 +385,18 @@ final class NodeLiveness {
     registrations.remove(node);
   }
 
-  /** Takes note of a node that has changed or was deleted. */
+  /**
+   * Updates the set of nodes whose reconnection is awaited, after a node has changed or was
+   * deleted.
+   */
   void nodeChanged(Transaction tx, NodeId node) {
     reconnectGrace.note(tx, node);
   }
 
-  /** This manager begins to lead, and has heard of no node yet. */
+  /**
+   * Starts monitoring when this manager becomes the leader. Nodes that are not down are marked as
+   * unknown, and are marked as down if they do not register in time.
+   */
   void begin(Control newControl, ControlLoop writes, Transaction tx) {
     control = newControl;
     controlLoop = writes;
@@ -387,7 +422,10 @@ final class NodeLiveness {
     }
   }
 
-  /** Marks the nodes of the previous leader as unknown, as many as the transaction takes. */
+  /**
+   * Marks the nodes that were connected to the previous leader as unknown. Requests another
+   * transaction if this one becomes full.
+   */
   void markUnknown(Transaction tx) {
     while (!unmarked.isEmpty() && !tx.isFull()) {
       mark(
@@ -419,7 +457,7 @@ final class NodeLiveness {
     }
   }
 
-  /** This manager no longer leads. */
+  /** Discards all monitoring state when this manager loses leadership. */
   void end() {
     control = null;
     silence.end();

@@ -10,20 +10,26 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Transaction;
 
-/** Gives up tasks of a node that will not report again. */
+/**
+ * Marks the tasks of a node as orphaned when the node is not expected to report their status again.
+ */
 public final class Orphans {
   private Orphans() {}
 
   /**
-   * Marks all tasks of the node that have not ended as orphaned. This is the use of force: the
-   * successor of a fenced task starts at once, although that task may still run.
+   * Marks all non-terminal tasks of a node as orphaned, including fenced tasks. This overrides
+   * fencing, so the replacement of a fenced task starts immediately although the old task may still
+   * be running.
    */
   public static void orphanAll(Transaction tx, NodeId node, String why) {
     String forced = why + "; by force, so its successor does not wait for its lease";
     tx.tasksOn(node).forEach(task -> orphan(tx, task, node, hasLease(tx, task) ? forced : why));
   }
 
-  /** The same without force: fenced tasks end when their {@link Leases lease} does. */
+  /**
+   * Marks the non-terminal tasks of a node as orphaned, except for fenced tasks, which terminate
+   * when their {@linkplain Leases lease} expires.
+   */
   static void orphanUnheld(Transaction tx, NodeId node, String why) {
     tx.tasksOn(node).stream()
         .filter(task -> !hasLease(tx, task))
@@ -35,8 +41,8 @@ public final class Orphans {
   }
 
   /**
-   * The same for a node that is listed but has been down for too long; tasks that shall be kept for
-   * its return are.
+   * Marks the tasks of a node that has been down for too long as orphaned. Skips fenced tasks, and
+   * tasks that are kept until their node returns.
    */
   static void orphanLost(Transaction tx, NodeId node, String why) {
     for (Task task : tx.tasksOn(node)) {

@@ -18,16 +18,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends the leader's wait for nodes without a session while there are many of them: it accepts
- * connections no faster than it can do their handshakes, so the last node is late through no fault
- * of its own. That is no excuse for a manager whose copy of the log is silent too, because the log
- * has connections of its own. For use on the manager's loop only.
+ * Extends the time that the leader waits for nodes to reconnect while many nodes are without a
+ * session. The leader can only perform a limited number of handshakes per second, so in a large
+ * swarm even healthy nodes reconnect late.
+ *
+ * <p>The extension does not apply to a manager that is also unreachable for log replication,
+ * because replication uses separate connections. This class is confined to the manager's loop.
  */
 final class ReconnectGrace {
-  /** Heartbeat periods that the nodes of an earlier leader have to find the next. */
+  /** The number of heartbeat periods in which nodes must find and register with a new leader. */
   static final int ELECTION_BEATS = 6;
 
-  /** The fewest awaited nodes that make the leader wait longer. */
+  /** The minimum number of nodes without a session for which the leader extends its wait. */
   private static final int MANY = 250;
 
   private static final Duration PER_NODE = Duration.ofMillis(20);
@@ -39,14 +41,21 @@ final class ReconnectGrace {
   private int fewest;
   private MonotonicTime until;
 
-  /** Asks {@code managers} whose copies of the log answer. */
+  /**
+   * Creates the tracker.
+   *
+   * @param managers returns the members of the replicated log, and whether each member is reachable
+   */
   ReconnectGrace(Loop loop, Supplier<List<? extends Member>> managers) {
     this.loop = loop;
     this.managers = managers;
     this.until = MonotonicTime.now(loop);
   }
 
-  /** Takes note of a node that may have changed or been deleted. */
+  /**
+   * Adds a node to the awaited nodes or removes it, according to its current state, and adjusts the
+   * deadline.
+   */
   void note(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     NodeState state = node == null ? NodeState.DOWN : node.status().state();
@@ -61,8 +70,10 @@ final class ReconnectGrace {
   }
 
   /**
-   * Only at a new peak or a new low: the wait continues while nodes return, however slowly, but one
-   * that comes and goes must not keep the dead ones from being down.
+   * Restarts the wait, in proportion to the number of nodes that are still awaited. This is called
+   * only when that number reaches a new maximum or minimum. The wait thus continues while nodes
+   * reconnect, however slowly, but a flapping node cannot keep dead nodes from being marked as
+   * down.
    */
   private void waitForTheRest(Transaction tx) {
     fewest = awaited.size();
@@ -73,17 +84,23 @@ final class ReconnectGrace {
     return NodeTiming.of(tx.cluster().spec()).minReconnectGrace();
   }
 
-  /** Whether the leader is waiting for many nodes, or for the last of them. */
+  /** Checks whether the extended wait for reconnecting nodes is still in progress. */
   private boolean lasts() {
     return until.isAfter(MonotonicTime.now(loop));
   }
 
-  /** Whether a node gets more time than usual. */
+  /**
+   * Checks whether the extended wait currently applies to a node, or to nodes in general if {@code
+   * node} is null.
+   */
   boolean covers(@Nullable Node node) {
     return lasts() && (node == null || !isSilentManager(node));
   }
 
-  /** The members of a log go by their ids, and those of an embedded swarm by their names. */
+  /**
+   * Checks whether a node is a manager that is unreachable for log replication. Log members are
+   * identified by node id, or by host name in an embedded swarm.
+   */
   private boolean isSilentManager(Node node) {
     List<String> names = List.of(node.id().toString(), node.hostname());
     return node.manager() != null
@@ -91,16 +108,17 @@ final class ReconnectGrace {
   }
 
   /**
-   * Calls {@code giveUp} after {@code usual}, or later while many nodes are awaited.
+   * Calls {@code giveUp} after the {@code usual} timeout, or later if the extended wait is still in
+   * progress.
    *
-   * @param node the one that is awaited; null for all
+   * @param node the awaited node, or null if the timeout applies to all nodes
    */
   void await(Control control, @Nullable NodeId node, Duration usual, Consumer<Transaction> giveUp) {
     control.after(
         usual,
         tx -> {
           if (covers(node == null ? null : tx.node(node))) {
-            // The end comes closer when nodes return.
+            // Check again soon, because the deadline moves closer as nodes reconnect.
             Duration rest = MonotonicTime.now(loop).until(until);
             await(control, node, rest.compareTo(shortest(tx)) < 0 ? rest : shortest(tx), giveUp);
           } else {
@@ -109,7 +127,7 @@ final class ReconnectGrace {
         });
   }
 
-  /** This manager no longer leads. */
+  /** Resets the wait when this manager loses leadership. */
   void end() {
     awaited.clear();
     until = MonotonicTime.now(loop);

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** A node's session with the leader, and what waits to be sent in it. */
+/**
+ * A node's session with the leader, including the assignment changes that have not been sent yet.
+ */
 final class Session {
   final long id;
   final NodeId node;
@@ -22,16 +24,21 @@ final class Session {
   private final Map<TaskId, Assignment> updates = new LinkedHashMap<>();
   private final List<TaskId> removals = new ArrayList<>();
 
-  /** Who listens to which stream; any thread. */
+  /**
+   * The listeners of this session's open streams, by stream id. May be accessed from any thread.
+   */
   final Map<Long, StreamSwitch.Listener> streams = new ConcurrentHashMap<>();
 
   private long sequence;
   MonotonicTime lastHeard;
 
-  /** Whether the node has said that it is ending its tasks. */
+  /** Whether the node has announced that it is stopping its tasks in order to shut down. */
   boolean closing;
 
-  /** The number of the last report that was taken; a node repeats reports. */
+  /**
+   * The highest report sequence number received so far. It identifies reports that the node has
+   * sent again.
+   */
   long lastReport;
 
   Timer expiry = Timer.NONE;
@@ -51,7 +58,7 @@ final class Session {
     out.accept(message);
   }
 
-  /** How many messages with assignments have been sent. */
+  /** Returns the number of assignment messages sent in this session. */
   long assignmentsSent() {
     return sequence;
   }
@@ -65,7 +72,7 @@ final class Session {
     removals.add(task);
   }
 
-  /** Sends what has gathered. */
+  /** Sends the buffered assignment updates and removals in one message, if there are any. */
   void flush() {
     if (!updates.isEmpty() || !removals.isEmpty()) {
       send(
@@ -76,7 +83,7 @@ final class Session {
     }
   }
 
-  /** Sends the whole set, in place of all that has gathered. */
+  /** Sends the complete set of assignments, and discards the buffered changes. */
   void sendAll(List<Assignment> all) {
     updates.clear();
     removals.clear();

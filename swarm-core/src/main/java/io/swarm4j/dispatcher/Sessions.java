@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions that are open or being opened, by node. For use on the manager's loop only. */
+/**
+ * Holds the sessions that are open or being opened, by node. This class is confined to the
+ * manager's loop.
+ */
 final class Sessions {
   private final Map<NodeId, Session> open = new LinkedHashMap<>();
   private final Map<NodeId, Session> registering = new LinkedHashMap<>();
@@ -17,7 +20,7 @@ final class Sessions {
     this.streams = streams;
   }
 
-  /** The open session of a node; null if it has none. */
+  /** Returns the open session of a node, or null if the node has no open session. */
   @Nullable Session of(@Nullable NodeId node) {
     return open.get(node);
   }
@@ -30,12 +33,12 @@ final class Sessions {
     return open.size();
   }
 
-  /** Whether a registration of the node waits for its commit. */
+  /** Checks whether a registration of the node is waiting to be committed. */
   boolean isRegistering(NodeId node) {
     return registering.containsKey(node);
   }
 
-  /** Whether a node has a session, or is about to get one. */
+  /** Checks whether a node has an open session or is registering. */
   boolean isConnected(NodeId node) {
     return open.containsKey(node) || isRegistering(node);
   }
@@ -48,7 +51,9 @@ final class Sessions {
     registering.remove(session.node, session);
   }
 
-  /** Opens a session in the place of its node's earlier one. */
+  /**
+   * Opens a session. If the node has an earlier session, closes that session and notifies its peer.
+   */
   void open(Session session) {
     Session earlier = open.put(session.node, session);
     if (earlier != null) {
@@ -58,7 +63,7 @@ final class Sessions {
     }
   }
 
-  /** Ends a session without a word to its node; returns whether it was open. */
+  /** Closes a session without notifying its node, and returns whether the session was open. */
   boolean close(Session session, String why) {
     boolean wasOpen = open.remove(session.node, session);
     if (wasOpen) {
@@ -67,7 +72,7 @@ final class Sessions {
     return wasOpen;
   }
 
-  /** Ends the session of a node, if it has one, and tells the node. */
+  /** Closes the session of a node, if there is one, and sends the refusal to the node. */
   void refuse(NodeId node, String why, ToNode.Refused refusal) {
     Session session = open.get(node);
     if (session != null) {

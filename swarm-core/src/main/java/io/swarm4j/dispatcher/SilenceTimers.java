@@ -12,21 +12,30 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Times for how long the leader has heard no heartbeat of each node, with or without a session, in
- * a swarm with a failover time. For use on the manager's loop only.
+ * Detects nodes whose lease has expired in a swarm with a failover time. Each node has a timer that
+ * restarts with every heartbeat and keeps running when the node's session closes. This class is
+ * confined to the manager's loop.
  */
 final class SilenceTimers {
   private final Loop loop;
   private final Consumer<NodeId> expired;
   private final Map<NodeId, Timer> timers = new LinkedHashMap<>();
 
-  /** Tells {@code expired} of each node that cannot run a fenced task any more. */
+  /**
+   * Creates the timers.
+   *
+   * @param expired called for each node that has been silent for so long that its fenced tasks must
+   *     have stopped
+   */
   SilenceTimers(Loop loop, Consumer<NodeId> expired) {
     this.loop = loop;
     this.expired = expired;
   }
 
-  /** A node may have got a lease until now. */
+  /**
+   * Restarts the timer of a node, because the node may have been granted a lease just now. Without
+   * a failover time, only cancels the timer.
+   */
   void renew(NodeId node, NodeTiming timing) {
     cancel(node);
     if (timing instanceof FailoverTiming failover) {
@@ -46,7 +55,8 @@ final class SilenceTimers {
     Runnable check =
         () -> {
           if (MonotonicTime.now(loop).isAfter(late)) {
-            expireAfter(node, beat, beat); // this manager stood still: its queue comes first
+            // The timer fired late, so this manager was paused. Process queued heartbeats first.
+            expireAfter(node, beat, beat);
           } else {
             timers.remove(node);
             expired.accept(node);
@@ -55,12 +65,15 @@ final class SilenceTimers {
     timers.put(node, loop.schedule(wait, check));
   }
 
-  /** Whether a node has been silent for less than a lease and its stop. */
+  /**
+   * Checks whether the timer of a node is still running, which means that the node may still run
+   * fenced tasks.
+   */
   boolean isRunning(NodeId node) {
     return timers.containsKey(node);
   }
 
-  /** This manager no longer leads. */
+  /** Cancels all timers when this manager loses leadership. */
   void end() {
     timers.values().forEach(Timer::cancel);
     timers.clear();

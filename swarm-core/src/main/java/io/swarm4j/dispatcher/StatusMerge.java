@@ -17,10 +17,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Takes a node's word on a task into the state: only of tasks that it was given, and only forward.
+ * Writes the task statuses that nodes report to the store.
+ *
+ * <p>A report is ignored if the task belongs to another node, has already terminated, or would move
+ * back to an earlier state. Nodes can therefore repeat reports safely. This class is stateless and
+ * runs on the leader's loop.
  */
 final class StatusMerge {
-  /** The feature level from which agents redact what they report. */
+  /** The first feature level at which agents redact the error texts that they report. */
   private static final int REDACTING_AGENTS = 3;
 
   private StatusMerge() {}
@@ -30,8 +34,9 @@ final class StatusMerge {
   }
 
   /**
-   * Withdraws the tasks that are stored as running and that a node does not list when it registers.
-   * Its first report tells how they have ended.
+   * Stops traffic to the tasks that are stored as running but are missing from the inventory of a
+   * registering node, by marking them as lost. The node's first report then provides their final
+   * state.
    */
   static void markMissing(Transaction tx, Node node, ToManager.Inventory inventory) {
     Set<TaskId> present = new HashSet<>(inventory.tasks());
@@ -56,13 +61,17 @@ final class StatusMerge {
     }
     TaskStatus merged =
         keepingHold(
-            task, Redactor.cut(redacted(tx, task, reported))); // agents up to 0.3.0 cut nothing
+            // Agents up to version 0.3.0 do not truncate long texts.
+            task, Redactor.cut(redacted(tx, task, reported)));
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }
   }
 
-  /** Agents of version 0.2.0 report the text of their runtime as it is. */
+  /**
+   * Redacts a reported status if the agent has not done so. Agents of version 0.2.0 report the
+   * error texts of their runtime unredacted.
+   */
   private static TaskStatus redacted(Transaction tx, Task task, TaskStatus reported) {
     if (!Disclosure.hasRuntimeText(reported)) {
       return reported;
@@ -74,8 +83,9 @@ final class StatusMerge {
   }
 
   /**
-   * A task that waits for its turn in the slot is held up by that, whatever its node has done
-   * meanwhile.
+   * Returns the reported status, but keeps the stored reason if the leader is holding back the
+   * task's start, for example for a restart delay. That reason still applies, however far the node
+   * has prepared the task.
    */
   private static TaskStatus keepingHold(Task task, TaskStatus reported) {
     Reason held = task.status().reason();

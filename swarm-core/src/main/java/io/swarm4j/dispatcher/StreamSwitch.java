@@ -16,20 +16,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads the streams of all open sessions to who listens to them, past the manager's loop.
+ * Routes the streams of all open sessions to their listeners, without involving the manager's loop.
  *
- * <p>Thread-safe, but that the dispatcher opens and closes sessions on its loop.
+ * <p>This class is thread-safe, except that {@link #opened} and {@link #closed} must be called on
+ * the manager's loop.
  */
 final class StreamSwitch implements NodeStreams {
   private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
   private final AtomicLong lastStream = new AtomicLong();
 
-  /** A session has been opened. */
+  /** Makes a newly opened session available for streams. */
   void opened(Session session) {
     sessions.put(session.node, session);
   }
 
-  /** A session has ended, and with it all its streams. */
+  /** Removes a closed session, and fails all its streams with the given reason. */
   void closed(Session session, String why) {
     sessions.remove(session.node, session);
     session.streams.keySet().forEach(id -> cutOff(session, id, why));
@@ -79,7 +80,10 @@ final class StreamSwitch implements NodeStreams {
     session.send(new ToNode.StreamPart(session.id, id, part));
   }
 
-  /** Takes what a node says; parts of streams that are over, or not its own, are dropped. */
+  /**
+   * Passes a stream message from a node to the stream's listener. The message is dropped if the
+   * stream has ended or belongs to another session.
+   */
   void handle(@Nullable Session session, ToManager.StreamPart message) {
     if (session == null || session.id != message.session()) {
       return;
@@ -93,7 +97,10 @@ final class StreamSwitch implements NodeStreams {
     }
   }
 
-  /** Calls a receiver one at a time, and no more after the end. */
+  /**
+   * Serializes the calls to a stream's receiver, and suppresses all calls after the stream has
+   * ended.
+   */
   static final class Listener {
     private final Consumer<FromTask> receiver;
     private boolean over;
@@ -109,7 +116,7 @@ final class StreamSwitch implements NodeStreams {
       }
     }
 
-    /** Nothing more is to come. */
+    /** Stops passing messages to the receiver. */
     synchronized void close() {
       over = true;
     }

@@ -19,8 +19,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Withdraws and drains the TCP connections that managers open to tasks, as a balancer does with its
- * own: a task that is to stop gets no new one, and its stop waits for the others. Thread-safe.
+ * Tracks the TCP connections that are tunneled through the leader to tasks, and drains them like a
+ * load balancer. A task that is being stopped accepts no new connections, and its stop is delayed
+ * until the open connections have closed or the drain timeout has passed.
+ *
+ * <p>This class holds a connection count for each task, and is thread-safe.
  */
 final class TaskConnections {
   private final Store store;
@@ -42,7 +45,9 @@ final class TaskConnections {
 
   NodeStreams.Stream open(
       NodeId node, TaskRequest.Connect request, long credit, Consumer<FromTask> receiver) {
-    Runnable closed = count(request); // first, so that a stop sees it or it sees the stop
+    // Count the connection before reading the task. Either a concurrent stop then sees the
+    // connection, or this method sees the stop.
+    Runnable closed = count(request);
     Task task = store.view().task(request.task());
     if (task == null || !task.isDesiredAlive()) {
       closed.run();
@@ -84,7 +89,10 @@ final class TaskConnections {
     return --those.count == 0 && open.remove(task, those);
   }
 
-  /** Completes once a task has no connection, or its time to drain is over. */
+  /**
+   * Returns a future that completes when a task has no open connections, or when its drain timeout
+   * has passed.
+   */
   synchronized CompletableFuture<Void> drained(TaskId task) {
     Open those = open.get(task);
     if (those == null) {

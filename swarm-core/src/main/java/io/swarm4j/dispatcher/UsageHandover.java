@@ -21,10 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Carries the totals that are not stored from one leader to the next, without the log. A leader
- * answers with a total only once a majority of the managers has it in memory, and a new leader only
- * once a majority has registered, with which their agents bring what they remember. Lives as long
- * as one leadership; for use on the manager's loop only.
+ * Passes usage totals that are not stored yet from one leader to the next, without writing to the
+ * log. This keeps reported totals from decreasing after a change of leader.
+ *
+ * <p>A leader reports a total only after a majority of the managers has it in memory. A new leader
+ * reports usage only after a majority has registered, because their agents send the remembered
+ * totals with the registration. An instance lasts for one term of leadership and is confined to the
+ * manager's loop.
  */
 final class UsageHandover {
   private static final Duration CONFIRMATION = Duration.ofMillis(500);
@@ -50,7 +53,10 @@ final class UsageHandover {
     return ledSince;
   }
 
-  /** Completes once this leader knows what earlier ones have answered. */
+  /**
+   * Returns a stage that completes once this leader has received the totals that earlier leaders
+   * reported. The stage fails if too few managers register within five seconds.
+   */
   CompletionStage<Void> received() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     check(done, MonotonicTime.now(loop).plus(REGISTRATION));
@@ -81,14 +87,20 @@ final class UsageHandover {
             });
   }
 
-  /** A majority, or all that still can. */
+  /**
+   * Checks whether a majority of the managers has registered, or no further manager is expected to
+   * register.
+   */
   private static boolean haveRegistered(State state) {
     List<NodeState> states = managers(state).stream().map(node -> node.status().state()).toList();
     return !states.contains(NodeState.UNKNOWN)
         || 2 * states.stream().filter(NodeState.READY::equals).count() > states.size();
   }
 
-  /** Completes once a majority of the managers remembers the totals, or else they are stored. */
+  /**
+   * Sends the totals to all managers. The returned stage completes once a majority has confirmed
+   * them or, if that takes too long, once the totals have been committed to the log.
+   */
   CompletionStage<Void> share(State state, List<Sample> totals) {
     if (totals.isEmpty()) {
       return CompletableFuture.completedFuture(null);

@@ -28,18 +28,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's books of cumulative usage: the stored {@link UsageAccount}s, and in memory those
- * that samples have raised since.
+ * Maintains the cumulative resource usage of tasks, services and scopes on the leader. It combines
+ * the stored {@link UsageAccount}s with newer totals that exist only in memory.
  *
- * <p>An account is stored when its task ends, and at a checkpoint a minute after a sample. When a
- * task or service is deleted, its account is added to that of its service or scope in one
- * transaction, so sums stay the same. Until an upgrade is finished nothing is stored, because a
- * question must not raise the swarm's feature level. For use on the manager's loop only.
+ * <p>To limit writes to the log, an account is stored when its task terminates, and otherwise at a
+ * checkpoint one minute after a sample. When a task or service is deleted, its account is added to
+ * the account of its service or scope in the same transaction, so the sums do not change. Nothing
+ * is stored until an upgrade is finished, because a usage query must not raise the swarm's feature
+ * level. This class is confined to the manager's loop.
  */
 final class UsageLedger implements Reconciler {
   private static final Duration CHECKPOINT = Duration.ofMinutes(1);
 
-  /** Of so many deleted tasks, connections that a balancer reports late are still counted. */
+  /**
+   * The number of deleted tasks that are remembered, so that connections that a load balancer
+   * reports late can still be counted.
+   */
   private static final int MAX_DELETED = 10_000;
 
   private final Map<UsageAccountId, UsageAccount> unstored = new LinkedHashMap<>();
@@ -48,7 +52,7 @@ final class UsageLedger implements Reconciler {
   private @Nullable Control control;
   private boolean checkpointPlanned;
 
-  /** Who pays for a task. */
+  /** The service and scope to which the usage of a deleted task is charged. */
   private record Owner(ServiceId service, String scope, UsageAccountId scopeAccount) {}
 
   @Override
@@ -62,12 +66,12 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Takes samples in.
+   * Adds usage samples to the accounts of their tasks.
    *
-   * @param node who has measured, and is believed about the totals of its own tasks only; null for
-   *     totals that an earlier leader has accepted
-   * @param store whether to store them now instead of at the checkpoint
-   * @return the totals that have changed and are not stored now
+   * @param node the node that took the samples, whose totals are accepted only for its own tasks;
+   *     null for totals that an earlier leader has already accepted
+   * @param store whether to store the accounts now, instead of at the next checkpoint
+   * @return the totals that have changed but are not stored by this call
    */
   List<Sample> take(Transaction tx, @Nullable NodeId node, List<Sample> samples, boolean store) {
     List<Sample> changed = new ArrayList<>();
@@ -117,13 +121,16 @@ final class UsageLedger implements Reconciler {
     }
   }
 
-  /** Stores all accounts; in further transactions if they are many. */
+  /**
+   * Stores all accounts that have changed in memory. Accounts that do not fit into {@code tx} are
+   * stored in later transactions.
+   */
   void checkpoint(Transaction tx) {
     due.addAll(unstored.keySet());
     settleDue(tx);
   }
 
-  /** The account of a task, which may be empty. */
+  /** Returns the current account of a task, or an empty account if no usage has been recorded. */
   UsageAccount accountOf(State state, Task task) {
     UsageAccountId id = UsageAccountId.of(task.id());
     UsageAccount known = find(state, id);
@@ -132,7 +139,7 @@ final class UsageLedger implements Reconciler {
         : new UsageAccount(id, Meta.NEW.in(task.scope()), task.serviceId(), task.id(), 0, 0);
   }
 
-  /** The accounts of a scope, or with null of all. */
+  /** Returns the current accounts of a scope, or of all scopes if {@code scope} is null. */
   Collection<UsageAccount> accounts(State state, @Nullable String scope) {
     Map<UsageAccountId, UsageAccount> all = new LinkedHashMap<>();
     (scope == null ? state : state.in(scope))
@@ -159,7 +166,8 @@ final class UsageLedger implements Reconciler {
           due.add(UsageAccountId.of(task.id()));
         }
       } else if (change.after() instanceof Cluster) {
-        due.addAll(unstored.keySet()); // its upgrade may be finished now
+        // An upgrade may have finished, which allows accounts to be stored.
+        due.addAll(unstored.keySet());
       } else if (change.before() instanceof Task task) {
         noteDeleted(tx, task);
         closeAccount(tx, UsageAccountId.of(task.id()));
@@ -207,7 +215,10 @@ final class UsageLedger implements Reconciler {
     }
   }
 
-  /** Whether its task or service is gone, or its scope is being removed. */
+  /**
+   * Checks whether an account must be closed, because its task or service was deleted or its scope
+   * is being removed.
+   */
   private static boolean isClosed(State state, UsageAccount account) {
     if (account.task() != null && state.task(account.task()) == null) {
       return true;
@@ -216,7 +227,10 @@ final class UsageLedger implements Reconciler {
         || scopeAccount(state, account.scope()) == null;
   }
 
-  /** Adds to a service's account; to the scope's if the service is gone. */
+  /**
+   * Adds usage to the account of a service, or to the account of its scope if the service no longer
+   * exists.
+   */
   private void add(
       Transaction tx, @Nullable ServiceId service, String scope, long nanos, long connections) {
     UsageAccountId ofScope = scopeAccount(tx, scope);
@@ -231,7 +245,10 @@ final class UsageLedger implements Reconciler {
     store(tx, before.plus(nanos, connections));
   }
 
-  /** Null for a scope that is removed: its accounts go with it. */
+  /**
+   * Returns the id of a scope's account, or null if the scope is removed. The accounts of a removed
+   * scope are deleted with the scope.
+   */
   private static @Nullable UsageAccountId scopeAccount(State state, String name) {
     if (name.isEmpty()) {
       return UsageAccountId.DEFAULT_SCOPE;

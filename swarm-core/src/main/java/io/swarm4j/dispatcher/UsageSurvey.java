@@ -40,8 +40,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question for usage on the leader: it asks each node once, enters the samples in the {@link
- * UsageLedger}, and answers from there. For use on the manager's loop only.
+ * Executes one usage query on the leader. It requests samples from each relevant node, adds them to
+ * the {@link UsageLedger}, and builds the report from the ledger.
+ *
+ * <p>A node that does not respond in time is listed as missing in the report, so one slow node
+ * cannot fail the query. An instance holds the responses of one query and is confined to the
+ * manager's loop.
  */
 final class UsageSurvey {
   static final int LEVEL = 3;
@@ -77,10 +81,14 @@ final class UsageSurvey {
     this.streams = streams;
     this.ledger = ledger;
     this.at = loop.now();
-    this.awaitNodesUntil = handover.ledSince().plus(UsageRequest.LIMIT); // they are connecting
+    // Nodes may still be connecting to a new leader.
+    this.awaitNodesUntil = handover.ledSince().plus(UsageRequest.LIMIT);
   }
 
-  /** Completes once all that the answer rests on is committed; fails if leadership ends before. */
+  /**
+   * Runs the query. The returned stage completes once the state behind the report is committed, and
+   * fails if this manager loses leadership first.
+   */
   CompletionStage<UsageReport> run(State state) {
     for (Task task : tasks(state)) {
       if (task.nodeId() != null && task.holdsNode()) {
@@ -131,9 +139,11 @@ final class UsageSurvey {
   private void handle(Node node, FromTask part) {
     if (part instanceof FromTask.Measured measured) {
       if (samples.putIfAbsent(node.id(), measured.samples()) != null) {
-        return; // the message has come twice
+        return; // Ignore a duplicate message.
       }
-      if (concluded) { // late, but no other sample has these connections
+      // The samples are too late for this report. Record them anyway, because no later sample
+      // contains these connections.
+      if (concluded) {
         writes.offer(
             tx -> {
               var unused =
@@ -228,7 +238,10 @@ final class UsageSurvey {
         && (task.state().isAfter(TaskState.READY) || task.desiredState().isAfter(TaskState.READY));
   }
 
-  /** The figures of this moment; several nodes may have connections to one task. */
+  /**
+   * Returns the current memory, processes and open connections of each task. The connections are
+   * summed over all nodes, because several nodes can have connections to one task.
+   */
   private Map<TaskId, Usage> present(State state) {
     Map<TaskId, Usage> present = new HashMap<>();
     samples.forEach(
@@ -251,7 +264,7 @@ final class UsageSurvey {
     return new Usage(Duration.ofNanos(account.cpuNanos()), 0, 0, 0, account.connections());
   }
 
-  /** The sums of the scopes and services that were asked for. */
+  /** Accumulates the usage of the scopes and services that the query covers. */
   private final class Sums {
     final Map<String, Usage> scopes = new LinkedHashMap<>();
     final Map<ServiceId, Usage> services = new LinkedHashMap<>();

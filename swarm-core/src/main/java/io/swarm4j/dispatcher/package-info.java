@@ -1,4 +1,7 @@
-/** The managers' side of the node protocol: sessions, heartbeats, assignments, reports. */
+/**
+ * Implements the managers' side of the node protocol: sessions, heartbeats, leases, task
+ * assignments and status reports. Start with {@link io.swarm4j.dispatcher.Dispatcher}.
+ */
 @Internal
 @NullMarked
 package io.swarm4j.dispatcher;

@@ -19,18 +19,21 @@ import java.time.Instant;
 import java.util.function.UnaryOperator;
 
 /**
- * A complete agent: the runtime that it drives, and its link to the leader.
+ * Assembles the agent of a node from the runtime that runs its tasks and its connection to the
+ * leader.
  *
- * @param id of its node
- * @param address where the node's tasks are reached
- * @param description completes what the runtime says of the node
+ * @param id the id of the agent's node
+ * @param address the address at which the node's tasks are reachable
+ * @param description adds the node's own details, such as its host name and labels, to the
+ *     description that the runtime provides
  */
 public record AgentAssembly(
     NodeId id, String address, Runtime runtime, UnaryOperator<NodeDescription> description) {
   /**
-   * Wires the agent; it begins when it is started.
+   * Creates the agent, but does not start it.
    *
-   * @param watchdog stops fenced tasks when their lease expires, also while {@code loop} is blocked
+   * @param watchdog a second loop that stops fenced tasks when their lease expires, even while
+   *     {@code loop} is blocked
    */
   public Agent agent(
       Loop loop, Loop watchdog, Chance chance, Managers managers, NameResolver names) {
@@ -41,7 +44,7 @@ public record AgentAssembly(
     return agent;
   }
 
-  /** The record of a node whose agent has not reported yet. */
+  /** Creates the initial record of a node whose agent has not registered yet. */
   public static Node newNode(
       NodeId id,
       String hostname,

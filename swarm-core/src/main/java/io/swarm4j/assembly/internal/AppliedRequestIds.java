@@ -8,9 +8,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of forwarded requests that the log has applied. A leader may die between the commit and
- * the answer; the log tells the sender all the same, and the next leader, to which the request is
- * sent again. On the manager's loop only.
+ * Tracks the ids of forwarded requests whose writes this manager has applied from the replicated
+ * log.
+ *
+ * <p>A leader can fail after it has committed a write but before it has responded. The log entry
+ * carries the request id, so the sender still learns that its write succeeded, and the next leader
+ * recognizes the retry as a duplicate. Only the most recent {@value #MAX_RECENT} ids are retained.
+ * This class is confined to the manager's loop.
  */
 final class AppliedRequestIds {
   static final int MAX_RECENT = 8_192;
@@ -18,7 +22,7 @@ final class AppliedRequestIds {
   private final Map<Long, Consumer<Commit>> expected = new HashMap<>();
   private final Map<Long, Long> recent = new LinkedHashMap<>();
 
-  /** Passes the commit that carries a request of this manager to {@code listener}. */
+  /** Registers a listener that is called once with the commit that contains the given request. */
   void expect(long request, Consumer<Commit> listener) {
     expected.put(request, listener);
   }
@@ -27,7 +31,10 @@ final class AppliedRequestIds {
     expected.remove(request);
   }
 
-  /** The revision that carried a recent request of any manager; null if none is known. */
+  /**
+   * Returns the revision in which a recent request of any manager was committed, or null if the
+   * request id is unknown.
+   */
   @Nullable Long revisionOf(long request) {
     return recent.get(request);
   }

@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several runtimes of one node. A task goes to the first that has registered its image, else to the
- * first that pulls. An outage of one is an outage of the node.
+ * Combines several runtimes on one node. A task runs on the first runtime that has registered its
+ * image, or else on the first runtime that can pull images. If any runtime has an outage, the whole
+ * node reports an outage.
  */
 public final class CompositeRuntime implements Runtime {
   private final List<Runtime> runtimes;
@@ -35,7 +36,12 @@ public final class CompositeRuntime implements Runtime {
     this.runtimes = List.copyOf(runtimes);
   }
 
-  /** Makes the runtimes, at least one; if one cannot be made, the others are closed again. */
+  /**
+   * Creates the given runtimes and combines them. If the creation of a runtime fails, the runtimes
+   * created so far are closed.
+   *
+   * @param parts the factories of the runtimes; must not be empty
+   */
   public static Runtime of(List<Supplier<Runtime>> parts) {
     List<Runtime> made = new ArrayList<>();
     try {
@@ -47,7 +53,10 @@ public final class CompositeRuntime implements Runtime {
     return made.size() == 1 ? made.get(0) : new CompositeRuntime(made);
   }
 
-  /** That of the runtime that pulls, or of the first, with what all of them offer and lack. */
+  /**
+   * Returns the description of the first runtime that pulls images, or of the first runtime if none
+   * does. The labels, images, declared workers and problems of all runtimes are merged into it.
+   */
   @Override
   public NodeDescription describe() {
     List<NodeDescription> all = runtimes.stream().map(Runtime::describe).toList();
@@ -157,7 +166,7 @@ public final class CompositeRuntime implements Runtime {
     closeAll(runtimes);
   }
 
-  /** Each one, also if another fails. */
+  /** Closes every runtime, even if closing an earlier runtime throws. */
   private static void closeAll(List<Runtime> open) {
     if (!open.isEmpty()) {
       try {

@@ -28,17 +28,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers when changes of a kind last touched each area of the state: a scope, or something that
- * scopes share. A request rests only on the areas that it writes to, so tenants do not make each
- * other's requests run again. On the leader's loop only.
+ * Detects whether a request that ran on a follower conflicts with changes that the leader has made
+ * since.
+ *
+ * <p>The state is divided into areas: one for each scope, and a few for data that all scopes share.
+ * For each area, the tracker records the last revision with a change that matches its predicate. A
+ * request is checked only against the areas that it writes to and against the nodes and cluster
+ * settings, so tenants do not cause retries of each other's requests. This class is confined to the
+ * leader's loop.
  */
 final class ConflictTracker {
-  // Areas beside the scopes, whose names have no slash.
+  // The names of the shared areas start with a slash, which a scope name cannot contain.
   private static final String NODES_AND_SETTINGS = "/swarm";
   private static final String PORTS_AND_SUBNETS = "/addresses";
   private static final String DELETED_SCOPES = "/scopes";
 
-  /** Groups come and go with their objects, so they are forgotten all at once from time to time. */
+  /**
+   * The number of tracked groups (stacks, and users of secrets or configs) above which all groups
+   * are dropped. Entries are not removed when their objects are deleted, so the map would otherwise
+   * grow without bound.
+   */
   private static final int MAX_GROUPS = 10_000;
 
   private final Predicate<Change> kind;
@@ -46,14 +55,17 @@ final class ConflictTracker {
   private final Map<String, Long> lastInGroup = new HashMap<>();
   private long groupsUnknownUntil = Long.MAX_VALUE;
 
-  /** Revision up to which any area may have changed. */
+  /**
+   * The revision of the last reset. An area without an entry is assumed to have changed at this
+   * revision.
+   */
   private long unknownUntil = Long.MAX_VALUE;
 
   ConflictTracker(Predicate<Change> kind) {
     this.kind = kind;
   }
 
-  /** Forgets all, and takes every area to have changed at a revision. */
+  /** Discards all tracked revisions, and treats every area as changed at the given revision. */
   void reset(long revision) {
     last.clear();
     unknownUntil = revision;
@@ -80,7 +92,10 @@ final class ConflictTracker {
     }
   }
 
-  /** Whether none has touched what a request rests on since the state that it ran on. */
+  /**
+   * Checks that no tracked change has touched the areas that a request depends on since the
+   * request's base revision. Earlier writes in the current transaction count as changes.
+   */
   boolean noneSince(Write request, Transaction tx) {
     Set<String> read = new HashSet<>(Set.of(NODES_AND_SETTINGS));
     Stream.concat(
@@ -99,8 +114,10 @@ final class ConflictTracker {
   }
 
   /**
-   * Whether none has touched the objects that one request may write together with {@code made}: the
-   * rest of its stack, or the services that a new version of a secret or config renews.
+   * Checks that no tracked change has touched the objects related to {@code made} since the
+   * request's base revision. Related objects are those that one request may write together: the
+   * other objects of the same stack, or the services that a new version of a secret or config
+   * updates.
    */
   boolean noneInGroupSince(StoreObject made, Write request, Transaction tx) {
     List<String> read = new ArrayList<>(stack(made));

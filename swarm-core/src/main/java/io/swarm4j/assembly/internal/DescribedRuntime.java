@@ -16,7 +16,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A runtime whose description is completed by its node: name, labels, credentials. */
+/**
+ * Wraps a runtime and adds the node's own details, such as its name, labels and credentials, to the
+ * runtime's description.
+ */
 record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runtime)
     implements Runtime {
 

@@ -5,11 +5,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * Tells the agent of a manager's node of each new leader, in a swarm with a failover time. The
- * manager knows of it first, and the agent has to register before its lease expires.
+ * Notifies the agent on a manager's node when a new leader is elected. The local manager learns of
+ * the election before the agent does, and in a swarm with a failover time the agent must register
+ * with the new leader before its lease expires.
  *
- * @param agent gets the leader's term
- * @param awaited whether the agent is told without a failover time, too
+ * @param agent receives the term of the new leader
+ * @param awaited returns whether the agent must be notified even if the swarm has no failover time
  */
 public record ElectionNotice(Store store, LongConsumer agent, BooleanSupplier awaited)
     implements Store.Leadership {
@@ -21,7 +22,7 @@ public record ElectionNotice(Store store, LongConsumer agent, BooleanSupplier aw
 
   @Override
   public void lost() {
-    // the dispatcher ends its sessions
+    // Nothing to do, because the dispatcher closes the agents' sessions.
   }
 
   @Override

@@ -26,36 +26,48 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's optimistic concurrency check for forwarded writes: commits what a request did on a
- * follower if it would do the same here.
+ * Commits the writes that followers forward to the leader, under optimistic concurrency control.
  *
- * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
- * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
- * re-specified since in its scope ({@link ConflictTracker}): progress of tasks, nodes and roll-outs
- * does not matter. Else a change of one object is judged on the newest state (readmission), so that
- * a client that writes through this manager without pause does not keep others from it. That is so
- * unless something has changed that the request may have left unwritten only because it was stale,
- * such as another service of its stack. With any other request, or if that judgement is no, the
- * other manager catches up and runs the request again.
+ * <p>A follower runs a request on its own replica and sends the resulting writes. The objects that
+ * the request writes must still have the versions that the follower saw. The leader does not know
+ * which other objects the request has read, so it applies these rules:
  *
- * <p>A transaction of a user states what it has read, and just that is checked. So records do not
- * count as specified, and transactions that are independent of each other do not conflict.
+ * <ol>
+ *   <li>The writes are accepted if no user-specified data has changed in their scopes since the
+ *       request ran (see {@link ConflictTracker}). Changes of tasks, and of the status of nodes and
+ *       roll-outs, are ignored.
+ *   <li>Otherwise, a write of a single object is validated again on the current state, which is
+ *       called readmission. This prevents a client that writes continuously through the leader from
+ *       starving the followers. Readmission is not possible if a related object, such as another
+ *       service of the same stack, has changed, because the request might have written that object
+ *       too on the current state.
+ *   <li>In all other cases the write is rejected. The follower then catches up and runs the request
+ *       again.
+ * </ol>
  *
- * <p>A request that arrives again, because its answer was lost or late, gets the same answer. On
- * the leader's loop only.
+ * <p>A user transaction lists its reads as {@link Premise}s, and the leader checks those instead.
+ * Records therefore do not count as user-specified data, and independent transactions do not
+ * conflict.
+ *
+ * <p>A request that is sent again, because the response was lost or late, has the same outcome as
+ * the first time. This class holds the conflict trackers and the ids of recently rejected requests,
+ * and is confined to the leader's loop.
  */
 final class ForwardedWrites implements Reconciler {
-  /** Changes of what users specify. */
+  /** Tracks changes of user-specified data, such as the spec of a service or node. */
   private final ConflictTracker specified = new ConflictTracker(ForwardedWrites::isSpecified);
 
-  /** Deletions of anything but tasks. */
+  /** Tracks deletions of objects other than tasks. */
   private final ConflictTracker deleted = new ConflictTracker(ForwardedWrites::isDeleted);
 
   private final BiPredicate<State, StoreObject> readmission;
 
   private final AppliedRequestIds applied;
 
-  /** The numbers of recent requests that were refused, whose senders have gone on without them. */
+  /**
+   * The ids of recently rejected requests. A duplicate must be rejected too, because its sender has
+   * already continued without that write.
+   */
   private final Set<Long> refused = new LinkedHashSet<>();
 
   ForwardedWrites(BiPredicate<State, StoreObject> readmission, AppliedRequestIds applied) {
@@ -63,7 +75,10 @@ final class ForwardedWrites implements Reconciler {
     this.readmission = readmission;
   }
 
-  /** Puts what a request did into {@code tx}, or refuses all of it. */
+  /**
+   * Applies all writes of a forwarded request to {@code tx}, or rejects the request and writes
+   * nothing.
+   */
   Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
     Long earlier = applied.revisionOf(request.number());
@@ -101,8 +116,9 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Its receipt is among its writes, so it cannot be applied twice; its scopes are among its
-   * premises.
+   * Applies a user transaction if all its premises still hold, and returns whether it was applied.
+   * The transaction cannot be applied twice, because its writes include a receipt for its request
+   * id. Its scopes need no separate check, because they are among the premises.
    */
   private boolean applyTransaction(StoreTransaction tx, Write request, List<Premise> premises) {
     if (!Premise.hold(premises, tx)) {
@@ -112,7 +128,7 @@ final class ForwardedWrites implements Reconciler {
     boolean ofRecords = request.changes().puts().stream().allMatch(StoredRecord.class::isInstance);
     boolean sameSpecs = !ofRecords && specified.noneSince(request, tx);
     StoreTransaction.Savepoint before = tx.savepoint();
-    request.changes().deletes().forEach(tx::delete); // records only
+    request.changes().deletes().forEach(tx::delete); // A user transaction deletes only records.
     for (StoreObject made : request.changes().puts()) {
       boolean judged = sameState || (sameSpecs && !(made instanceof StoredRecord));
       if (!judged && !readmission.test(tx, made)) {
@@ -130,7 +146,10 @@ final class ForwardedWrites implements Reconciler {
             put -> put instanceof Service service && ServiceWrites.overlooksRuns(tx, service));
   }
 
-  /** Whether the objects that a request writes are those that it saw. */
+  /**
+   * Checks that every object that a request writes or deletes still has the version that the
+   * request saw. Returns false for a request without writes.
+   */
   private static boolean writesWhatItRead(Transaction tx, Write request) {
     int index = 0;
     for (StoreObject put : request.changes().puts()) {
@@ -146,7 +165,10 @@ final class ForwardedWrites implements Reconciler {
     return request.changes().size() > 0;
   }
 
-  /** Whether the scopes that a request writes to were not removed since, nor created again. */
+  /**
+   * Checks that no scope that a request writes to has been removed or recreated since the request
+   * ran.
+   */
   private static boolean scopesAreOpen(Transaction tx, Write request) {
     for (StoreObject put : request.changes().puts()) {
       if (!put.scope().isEmpty()) {
@@ -159,7 +181,10 @@ final class ForwardedWrites implements Reconciler {
     return true;
   }
 
-  /** Whether a request that wrote one object would do the same today. */
+  /**
+   * Checks whether a request that wrote a single object is still valid on the current state,
+   * although user-specified data has changed since the request ran.
+   */
   private boolean isReadmitted(Transaction tx, Write request) {
     List<StoreObject> puts = request.changes().puts();
     if (request.changes().size() != 1 || puts.isEmpty()) {
@@ -167,13 +192,14 @@ final class ForwardedWrites implements Reconciler {
     }
     StoreObject made = puts.get(0);
     boolean known = tx.object(made.id()) != null;
-    // One that is not there must not have been created and deleted since by the same request.
+    // If the object does not exist, an earlier copy of this request may have created it, and a user
+    // may have deleted it since. It must not be created again.
     return (known || deleted.noneSince(request, tx))
         && specified.noneInGroupSince(made, request, tx)
         && readmission.test(tx, made);
   }
 
-  /** The version of a stored object; 0 for none. */
+  /** Returns the version of a stored object, or 0 if the object is null. */
   static long version(@Nullable StoreObject object) {
     return object == null ? 0 : object.meta().version();
   }

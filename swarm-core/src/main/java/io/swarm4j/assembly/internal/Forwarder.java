@@ -35,15 +35,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits requests on any manager: the leader runs them itself, a follower runs them on its copy of
- * the state and has the leader commit what they did.
+ * Submits requests on any manager. The leader runs a request in its own control loop. A follower
+ * runs the request on its replica of the state and sends the resulting writes to the leader,
+ * because a request is a Java function and cannot be transmitted. The cost of this design is that a
+ * follower must run the request again after a conflict.
  *
- * <p>A request that writes is confirmed by its commit. One that writes nothing, because it finds
- * what it wants or is refused, is a read, and is confirmed as one: its result counts only after the
- * read barrier, on a follower that lags as on a leader that was replaced without knowing it.
+ * <p>A request that writes is confirmed by its commit. A request that writes nothing, because the
+ * state is already as desired or the request is rejected, is treated as a read, and its result is
+ * returned only after the {@link ReadBarrier}. This prevents stale results from a lagging follower,
+ * and from a leader that has been replaced without noticing.
+ *
+ * <p>This class tracks the requests in progress. Requests may be submitted from any thread, and
+ * retries run on the manager's loop.
  */
 public final class Forwarder implements AutoCloseable {
-  /** How often to check whether the copy has caught up. */
+  /** The interval at which a waiting request checks whether the local replica has caught up. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private final Manager manager;
@@ -51,8 +57,8 @@ public final class Forwarder implements AutoCloseable {
   private final AppliedRequestIds applied;
   private final LeaderLink link;
   private final Supplier<CompletionStage<Void>> barrier;
-  private final Chance chance; // of the manager's loop
-  private final Set<Attempt<?>> open = new LinkedHashSet<>(); // of the manager's loop
+  private final Chance chance; // Confined to the manager's loop.
+  private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
   private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -71,7 +77,10 @@ public final class Forwarder implements AutoCloseable {
     this.chance = chance;
   }
 
-  /** Fails the requests that wait: the manager's loop ends, and no answer would reach them. */
+  /**
+   * Fails all pending requests. They would never complete otherwise, because the manager's loop is
+   * shutting down.
+   */
   @Override
   public void close() {
     closed = true;
@@ -86,9 +95,11 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Runs a request on the newest state and has the leader commit what it did. Any thread.
+   * Runs a request on the latest state and commits its writes through the leader. May be called
+   * from any thread.
    *
-   * @return what the request returned; an object as its commit has stored it
+   * @return the result of the request; if the result is a stored object, the object as it was
+   *     committed
    */
   public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     Attempt<T> attempt = new Attempt<>(context, request);
@@ -100,24 +111,37 @@ public final class Forwarder implements AutoCloseable {
     return attempt.result;
   }
 
-  /** This manager leads now: what others committed before it has seen. On the manager's loop. */
+  /**
+   * Runs the pending forwarded requests again after this manager has become the leader. A new
+   * leader has applied all earlier commits, so no request takes effect twice. Must be called on the
+   * manager's loop.
+   */
   void leads() {
     List.copyOf(open).forEach(Attempt::run);
   }
 
-  /** One request on its way. On the manager's loop, once it is not a leader's plain write. */
+  /**
+   * A request in progress, including its retries. A write that is submitted on the leader goes
+   * straight to the control loop, and all other steps run on the manager's loop.
+   */
   private final class Attempt<T> {
     private final RequestContext context;
     private final Function<Transaction, T> request;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
-    /** The numbers of its writes; the log may still show one that a former leader has refused. */
+    /**
+     * The ids of all writes sent for this request. A write that a former leader has reported as
+     * rejected may still appear in the log.
+     */
     private final List<Long> sent = new ArrayList<>(0);
 
     private int tries;
     private boolean committed;
 
-    /** Whether this manager has every change that was confirmed before the request began. */
+    /**
+     * Whether the read barrier has been passed, so that this manager has every change that was
+     * confirmed before the request began.
+     */
     private boolean current;
 
     private CompletableFuture<?> call = CompletableFuture.completedFuture(null);
@@ -127,7 +151,10 @@ public final class Forwarder implements AutoCloseable {
       this.request = request;
     }
 
-    /** Continues on the manager's loop, or fails if that ends first. Any thread. */
+    /**
+     * Runs the next step on the manager's loop, or fails the request if the forwarder is closed.
+     * May be called from any thread.
+     */
     private void onLoop(Runnable next) {
       if (results.add(result)) {
         var unused = result.whenComplete((value, failure) -> ended());
@@ -151,7 +178,10 @@ public final class Forwarder implements AutoCloseable {
               });
     }
 
-    /** Continues on the loop, unless the request has ended or was run again by then. */
+    /**
+     * Calls {@code next} on the manager's loop when the stage completes, unless the request has
+     * completed or has been retried in the meantime.
+     */
     private <V> void after(CompletionStage<V> stage, BiConsumer<V, @Nullable Throwable> next) {
       int mine = tries;
       stage.whenComplete(
@@ -217,7 +247,7 @@ public final class Forwarder implements AutoCloseable {
       try {
         value = request.apply(tx);
         changes = tx.netChanges();
-        EntrySize.check(changes); // the leader could not even receive more
+        EntrySize.check(changes); // The leader could not receive a larger entry.
       } catch (RuntimeException | Error refused) {
         confirmRead(() -> fail(refused), this::run);
         return;
@@ -229,7 +259,11 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
-    /** The rule for a request that has written nothing. */
+    /**
+     * Completes a request that wrote nothing. Runs {@code answer} immediately if the request has
+     * already passed the read barrier. Otherwise waits for the barrier and then runs {@code
+     * afterBarrier}.
+     */
     private void confirmRead(Runnable answer, Runnable afterBarrier) {
       if (current) {
         answer.run();
@@ -269,7 +303,8 @@ public final class Forwarder implements AutoCloseable {
               whenAt(outcome.newest(), this::run, () -> fail(lagging()));
             } else {
               open.remove(this);
-              // Unless the log shows it first: a snapshot does not, nor a copy that lags.
+              // The commit listener usually completes the result first. This is the fallback for a
+              // replica that lags, or that receives the write as part of a snapshot.
               Runnable answer = () -> result.complete(committedAt(value, write, revision));
               whenAt(revision, answer, answer);
             }
@@ -309,7 +344,10 @@ public final class Forwarder implements AutoCloseable {
     }
   }
 
-  /** A request on the leader, and what its last run did. */
+  /**
+   * Wraps a request that runs on the leader, and records whether its last run wrote anything or
+   * threw an exception.
+   */
   private static final class ObservedRequest<T> implements Function<Transaction, T> {
     private final Function<Transaction, T> request;
 
@@ -334,8 +372,11 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
-    /** Whether an outcome is the request's own, and not that of a leadership that has ended. */
-    @SuppressWarnings("ReferenceEquality") // this very exception
+    /**
+     * Checks whether the outcome came from the request itself, as a result or as its own exception,
+     * and not from a loss of leadership.
+     */
+    @SuppressWarnings("ReferenceEquality") // The same exception instance is required.
     boolean isAnswer(@Nullable Throwable failure) {
       return failure == null || failure == refusal;
     }
@@ -357,7 +398,9 @@ public final class Forwarder implements AutoCloseable {
             + " s");
   }
 
-  /** What has failed, without the wrapper that a completion stage puts around it. */
+  /**
+   * Returns the underlying cause of a failure, without any {@link CompletionException} wrappers.
+   */
   static Throwable cause(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? cause(failure.getCause())
@@ -365,11 +408,11 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * What the leader is asked to commit.
+   * Builds the message that asks the leader to commit the changes of a request.
    *
-   * @param base the state that {@code tx} began on
-   * @param changes what the request did in it
-   * @param actor on whose behalf; may be empty
+   * @param base the state on which {@code tx} began
+   * @param changes the changes that the request made in {@code tx}
+   * @param actor the caller on whose behalf the request runs; may be empty
    */
   static Write write(
       View base, StoreTransaction tx, List<Change> changes, String actor, long number) {
@@ -393,16 +436,19 @@ public final class Forwarder implements AutoCloseable {
     return new Write(base.revision(), entry, versions, number);
   }
 
-  /** An object as a commit has stored it, whatever has become of it since. */
-  @SuppressWarnings("unchecked") // the same id leads to an object of the same type
+  /** Returns the result of a request as the given commit stored it, regardless of later changes. */
+  @SuppressWarnings("unchecked") // An id always refers to objects of one type.
   private static <T> T asStored(T value, Write write, Commit commit) {
     StoreObject stored =
         value instanceof StoreObject object ? commit.after().object(object.id()) : null;
     return stored == null ? committedAt(value, write, commit.revision()) : (T) stored;
   }
 
-  /** A result with the leader's revision in place of the one that this manager had assumed. */
-  @SuppressWarnings("unchecked") // both methods return the type that they are called on
+  /**
+   * Returns the result of a request with the revision of the leader's commit, in place of the
+   * provisional revision that this follower assigned.
+   */
+  @SuppressWarnings("unchecked") // Both methods return the type of their receiver.
   private static <T> T committedAt(T value, Write write, long revision) {
     if (value instanceof StoreObject object && object.meta().version() > write.base()) {
       Meta meta = object.meta();

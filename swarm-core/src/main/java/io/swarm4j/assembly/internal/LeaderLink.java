@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The transport of forwarded writes from a follower to the leader. */
+/** Transports forwarded writes from a follower to the leader. */
 public interface LeaderLink {
   /**
-   * Sends a write to the leader, and sends it again while no leader answers.
+   * Sends a write to the leader, and retries for up to {@code limit} while no leader responds.
    *
-   * @return the leader's answer; cancelling it ends the retries
+   * @return the leader's response; cancelling the future stops the retries
    */
   CompletableFuture<Outcome> send(Write write, Duration limit);
 
   /**
-   * What a request did to a follower's copy of the state.
+   * The writes that a request produced on a follower's replica of the state.
    *
-   * @param base revision of the state that it was run on
-   * @param expected for each put and delete in that order, the version of the object that it
-   *     replaces; 0 for none
-   * @param number identifies it; the same when it is sent again
-   * @param premises all that a transaction has read; null for another request
+   * @param base the revision of the state on which the request ran
+   * @param expected the version of the replaced object for each put and then for each delete, or 0
+   *     if the object did not exist
+   * @param number the id of the write, which stays the same when the write is sent again
+   * @param premises everything that a user transaction has read, or null for other requests
    */
   record Write(
       long base,
@@ -34,7 +34,10 @@ public interface LeaderLink {
       this(base, changes, expected, number, null);
     }
 
-    /** The same, resting on what the request's result states, if it does. */
+    /**
+     * Returns a copy of this write with the premises of the request's result, or this write if the
+     * result declares no premises.
+     */
     Write stating(@Nullable Object result) {
       return result instanceof Premise.Stated stated
           ? new Write(base, changes, expected, number, stated.premises())
@@ -43,10 +46,11 @@ public interface LeaderLink {
   }
 
   /**
-   * The leader's answer.
+   * The leader's response to a forwarded write.
    *
-   * @param committed the revision that the write is part of; null if it was refused as stale
-   * @param newest a revision to catch up with before the request is run again
+   * @param committed the revision that contains the write, or null if the write was rejected as
+   *     stale
+   * @param newest the revision that the follower must reach before it runs the request again
    */
   record Outcome(@Nullable Long committed, long newest) {}
 }

@@ -33,11 +33,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete manager: store, dispatcher and reconcilers on one loop, both ends of write forwarding,
- * and the compression of its history. Closing it ends the manager and its loop.
+ * Assembles a manager from its store, dispatcher and reconcilers, both sides of write forwarding,
+ * and the optional compression of its history.
+ *
+ * <p>Embedded swarms, node processes and the simulator all use this class, so they run the same
+ * logic and differ only in the log, transport and time that they pass in. The store, dispatcher and
+ * reconcilers share one loop, so they need no locks but must not block. Closing the assembly stops
+ * the manager and closes that loop.
  */
 public final class ManagerAssembly implements AutoCloseable {
-  /** Ratis alone takes over 5 s if a call to another manager is still open. */
+  /**
+   * The timeout for closing the manager. Apache Ratis alone needs more than five seconds if a call
+   * to another manager is still open.
+   */
   private static final long CLOSE_SECONDS = 15;
 
   private final Time time;
@@ -49,12 +57,12 @@ public final class ManagerAssembly implements AutoCloseable {
   private volatile @Nullable Forwarder forwarder;
 
   /**
-   * Wires a manager; it begins when {@link #manager} is opened.
+   * Creates a manager, which starts when {@link Manager#open} is called.
    *
-   * @param loop a {@link SwarmClock} if the managers have clocks of their own
-   * @param readmission whether an object that a follower wrote on an older state may be stored on
-   *     the newest
-   * @param components follow up on the dispatcher's writes, in this order
+   * @param loop the manager's loop; a {@link SwarmClock} if the managers have separate clocks
+   * @param readmission checks whether an object that a follower wrote on an older state is still
+   *     valid on the current state
+   * @param components the reconcilers, which run after the dispatcher in the given order
    */
   public ManagerAssembly(
       Time time,
@@ -78,12 +86,19 @@ public final class ManagerAssembly implements AutoCloseable {
     return manager;
   }
 
-  /** The time by which the state is stamped. Any thread. */
+  /**
+   * Returns the current time of the clock that provides the timestamps in the state. May be called
+   * from any thread.
+   */
   public Instant now() {
     return loop.now();
   }
 
-  /** Learns the swarm's time from what the leader tells this manager's agent. Any thread. */
+  /**
+   * Inspects a message from the leader to this node's agent. If the message is a heartbeat
+   * response, synchronizes this manager's clock with the swarm time in it. May be called from any
+   * thread.
+   */
   public void overhear(ToNode message) {
     if (loop instanceof SwarmClock clock && message instanceof ToNode.HeartbeatHeard answer) {
       Optional.ofNullable(answer.clock()).ifPresent(clock::follow);
@@ -91,8 +106,8 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Compresses the history on a thread of its own, not when the loop needs it; before the manager
-   * is opened.
+   * Enables background compression of the history on a dedicated thread, so that the manager's loop
+   * does not have to do this work. Must be called before the manager is opened.
    */
   public ManagerAssembly packingHistoryOn(String thread) {
     HistoryPacker own = new HistoryPacker(() -> time.newLoop(thread));
@@ -102,10 +117,11 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Makes this manager's end for requests, which reaches the leader over {@code link}.
+   * Creates the {@link Forwarder} through which this manager submits requests.
    *
+   * @param link the transport to the leader
    * @param barrier completes once this manager has every change that was confirmed before the call
-   * @param chance source of request numbers that no other manager uses
+   * @param chance a source of random request ids that do not collide with the ids of other managers
    */
   public Forwarder forwardOver(
       LeaderLink link, Supplier<CompletionStage<Void>> barrier, Chance chance) {
@@ -114,18 +130,25 @@ public final class ManagerAssembly implements AutoCloseable {
     return fresh;
   }
 
-  /** Commits a follower's write, or refuses it as stale; fails if this manager does not lead. */
+  /**
+   * Commits a follower's write, or rejects it as stale. The returned stage fails if this manager is
+   * not the leader.
+   */
   public CompletionStage<Outcome> accept(Write write) {
     return manager.control().submit(request(write));
   }
 
-  /** The request that does so, for this manager's control loop. */
+  /**
+   * Returns a request for this manager's control loop that applies a follower's write, or rejects
+   * it as stale.
+   */
   public Function<Transaction, Outcome> request(Write write) {
     return tx -> forwarded.apply(tx, write);
   }
 
   /**
-   * Has a task run on the loop whenever this manager begins to lead; before the store is opened.
+   * Registers a callback that runs on the manager's loop whenever this manager becomes the leader.
+   * Must be called before the store is opened.
    */
   public void onLeading(Runnable task) {
     manager
@@ -139,7 +162,7 @@ public final class ManagerAssembly implements AutoCloseable {
 
               @Override
               public void lost() {
-                // the next one to gain it tells
+                // The callback runs only when leadership is gained.
               }
             });
   }
@@ -148,7 +171,7 @@ public final class ManagerAssembly implements AutoCloseable {
   public void close() {
     CompletableFuture<@Nullable Void> done = manager.end().toCompletableFuture();
     if (time instanceof VirtualTime virtual) {
-      virtual.settle(); // no other thread runs the loop
+      virtual.settle(); // Under virtual time, no other thread runs the loop.
     }
     try {
       done.get(CLOSE_SECONDS, TimeUnit.SECONDS);

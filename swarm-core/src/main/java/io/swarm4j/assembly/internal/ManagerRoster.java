@@ -14,16 +14,23 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Records in the store which manager leads and which are reachable, as the leader sees it. */
+/**
+ * Records in the store which manager is the leader and which managers are reachable, as observed by
+ * the leader.
+ */
 public final class ManagerRoster implements Reconciler {
-  /** How often reachability is checked. */
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   private final Function<Node, @Nullable ManagerStatus> observation;
   private final Set<NodeId> managers = new LinkedHashSet<>();
   private @Nullable Control control;
 
-  /** Asks {@code observation} about each manager, on the leader's loop; null changes nothing. */
+  /**
+   * Creates the reconciler.
+   *
+   * @param observation returns the current status of a manager, or null to keep the stored status;
+   *     called on the leader's loop
+   */
   public ManagerRoster(Function<Node, @Nullable ManagerStatus> observation) {
     this.observation = observation;
   }

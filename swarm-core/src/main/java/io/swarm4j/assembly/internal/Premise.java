@@ -9,24 +9,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction has read. It may be committed only while that is unchanged.
+ * A value that a user transaction has read. The transaction can be committed only while all its
+ * premises are unchanged.
  *
- * @param version of the object, 0 if there was none; of a list, a hash of its ids and versions
+ * @param version the version of the object that was read, or 0 if the object did not exist; for a
+ *     list of records, a hash of their ids and versions
  */
 @SinceLevel(3)
 public record Premise(Key key, long version) {
 
-  /** The result of a request that says what it has read, so that the leader can check just that. */
+  /**
+   * The result of a request that declares what it has read, so that the leader can check exactly
+   * those reads for conflicts.
+   */
   public interface Stated {
     List<Premise> premises();
 
     /**
-     * The same once the leader has committed it; a follower cannot know the revision beforehand.
+     * Returns a copy of this result with the revision at which the leader committed it. A follower
+     * cannot know that revision in advance.
      */
     Stated committedAt(long revision);
   }
 
-  /** What can be read. */
+  /** The kinds of data that a transaction can read. */
   public enum Type {
     RECORD,
     LIST,
@@ -38,13 +44,16 @@ public record Premise(Key key, long version) {
   }
 
   /**
-   * Names an object or a list of records.
+   * Identifies an object or a list of records.
    *
-   * @param kind empty unless it names records
+   * @param kind the kind of the records, or an empty string for other objects
    */
   public record Key(Type type, String scope, String kind, String name) {
 
-    /** The object that has this name; null also for a list. */
+    /**
+     * Returns the object that this key identifies, or null if the object does not exist or the key
+     * identifies a list.
+     */
     public @Nullable StoreObject find(State state) {
       return switch (type) {
         case RECORD -> state.record(RecordId.of(scope, kind, name));
@@ -57,13 +66,19 @@ public record Premise(Key key, long version) {
       };
     }
 
-    /** Part of the fingerprints of requests, so it must not change. */
+    /**
+     * Returns the key as text. The format must not change, because it is part of the fingerprints
+     * of requests.
+     */
     @Override
     public String toString() {
       return type + "/" + scope + "/" + kind + "/" + name;
     }
 
-    /** The premise that it stays as it is in {@code state}. */
+    /**
+     * Returns a premise that records the version that this key's object or list has in {@code
+     * state}.
+     */
     public Premise asIn(State state) {
       if (type != Type.LIST) {
         return new Premise(this, ForwardedWrites.version(find(state)));
@@ -76,7 +91,10 @@ public record Premise(Key key, long version) {
     }
   }
 
-  /** Whether all of them hold in a state. */
+  /**
+   * Checks whether everything that the premises refer to still has the recorded version in {@code
+   * state}.
+   */
   public static boolean hold(Iterable<Premise> premises, State state) {
     for (Premise premise : premises) {
       if (premise.key.asIn(state).version != premise.version) {

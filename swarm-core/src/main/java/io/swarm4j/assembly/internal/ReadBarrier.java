@@ -10,15 +10,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A barrier for linearizable reads: waits until a manager's replica has every change that was
- * confirmed before the read. That holds for a leader's copy, too: another one may lead by now.
- * Those who come while the leader is being asked wait together for the next answer. Thread-safe.
+ * Makes reads linearizable by waiting until a manager's replica has every change that was confirmed
+ * before the read began. The leader needs the barrier too, because it may have been replaced
+ * without noticing.
+ *
+ * <p>Each round asks the log for confirmation once. Callers that arrive during a round share the
+ * next round, so at most one confirmation is in progress, but a caller may wait for up to two
+ * rounds. This class is thread-safe, and completes the rounds on the manager's loop.
  */
 public final class ReadBarrier implements AutoCloseable {
-  /** As long as a lost leader's replacement may take on a busy machine. */
+  /** How long a round is retried. This is long enough to elect a new leader on a busy machine. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** The start of a leader's term ends it. */
+  /** The delay before a failed round is retried. The election of a leader cuts the delay short. */
   private static final Duration RETRY = Duration.ofMillis(50);
 
   private final Manager manager;
@@ -26,20 +30,24 @@ public final class ReadBarrier implements AutoCloseable {
   private @Nullable CompletableFuture<Void> next;
   private @Nullable CompletableFuture<Void> current;
   private boolean asking;
-  private @Nullable Runnable pausing; // of the manager's loop
+  private @Nullable Runnable pausing; // Confined to the manager's loop.
   private boolean closed;
 
   /**
-   * For the copy of {@code manager}.
+   * Creates a read barrier for the replica of {@code manager}.
    *
-   * @param barrier completes once the log has handed over all that was committed when it was called
+   * @param barrier completes once the log has delivered all entries that were committed at the time
+   *     of the call
    */
   public ReadBarrier(Manager manager, Supplier<CompletionStage<Void>> barrier) {
     this.manager = manager;
     this.barrier = barrier;
   }
 
-  /** Completes once the copy is as new as it has to be; fails if no manager leads for too long. */
+  /**
+   * Returns a stage that completes once the replica has every change that was confirmed before this
+   * call. The stage fails if there is no leader for ten seconds.
+   */
   public CompletionStage<Void> caughtUp() {
     CompletableFuture<Void> mine;
     synchronized (this) {
@@ -77,7 +85,8 @@ public final class ReadBarrier implements AutoCloseable {
         .get()
         .whenComplete(
             (done, failure) ->
-                manager.loop().execute(() -> answered(round, deadline, failure))); // behind commits
+                // The loop runs this after it has applied the commits that are already queued.
+                manager.loop().execute(() -> answered(round, deadline, failure)));
   }
 
   private void answered(
@@ -107,7 +116,10 @@ public final class ReadBarrier implements AutoCloseable {
     ask();
   }
 
-  /** Asks at once if it waits to ask again: a leader has begun. On the manager's loop. */
+  /**
+   * Retries a failed round immediately, because a leader has been elected. Does nothing if no retry
+   * is scheduled. Must be called on the manager's loop.
+   */
   public void retry() {
     Runnable waiting = pausing;
     pausing = null;
@@ -120,7 +132,10 @@ public final class ReadBarrier implements AutoCloseable {
     return new UnavailableException("this node is no longer a manager; ask one that is");
   }
 
-  /** Tells all who wait: the manager's loop ends, and no answer would reach them. */
+  /**
+   * Fails all waiting readers. They would never complete otherwise, because the manager's loop is
+   * shutting down.
+   */
   @Override
   public void close() {
     CompletableFuture<Void> waiting;

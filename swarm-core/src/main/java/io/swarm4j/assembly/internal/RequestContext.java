@@ -10,33 +10,39 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The caller and the deadline of one call of the API. It is captured on the caller's thread, and
- * every layer that retries the call's requests shares it.
+ * The caller and the deadline of one API call. The context is captured on the caller's thread and
+ * is immutable. All layers that retry the call's requests share it, so nested retries do not extend
+ * the timeout.
  *
- * @param actor on whose behalf; empty for the program itself
+ * @param actor the caller on whose behalf the call runs, or an empty string for the embedding
+ *     application
  */
 public record RequestContext(String actor, Time time, MonotonicTime deadline) {
-  /** How long a call is retried. */
+  /** The time for which an API call is retried. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The time may have passed in an outage, after which a conflict is to be expected. */
+  /**
+   * The number of attempts that a request gets even after its deadline. An outage may have used up
+   * the time, and a conflict is likely right after an outage.
+   */
   private static final int MIN_ATTEMPTS = 4;
 
   private static final Duration MIN_WAIT = Duration.ofSeconds(1);
 
-  /** Of a call that begins now, on this thread. */
+  /** Creates the context of a call that starts now, with the actor of the current thread. */
   public static RequestContext capture(Time time) {
     return new RequestContext(Actor.current(), time, MonotonicTime.now(time).plus(TIMEOUT));
   }
 
   /**
-   * The same caller with a new deadline, for a step that follows a wait with a limit of its own.
+   * Returns a context with the same caller and a new deadline. Use it for a step that follows a
+   * wait with a separate timeout.
    */
   public RequestContext renewed() {
     return new RequestContext(actor, time, MonotonicTime.now(time).plus(TIMEOUT));
   }
 
-  /** The same deadline for another caller. */
+  /** Returns a context with the same deadline and a different caller. */
   public RequestContext as(String other) {
     return new RequestContext(other, time, deadline);
   }
@@ -45,18 +51,21 @@ public record RequestContext(String actor, Time time, MonotonicTime deadline) {
     return MonotonicTime.now(time).isAfter(deadline);
   }
 
-  /** Whether a request that has met so many conflicts is run once more. */
+  /** Checks whether a request may be run again after the given number of conflicts. */
   public boolean mayRetry(int conflicts) {
     return conflicts < MIN_ATTEMPTS || !isExpired();
   }
 
-  /** How long an attempt that begins now may wait for other managers. */
+  /**
+   * Returns how long an attempt that starts now may wait for other managers. This is the time until
+   * the deadline, but at least one second.
+   */
   public Duration remaining() {
     Duration left = MonotonicTime.now(time).until(deadline);
     return left.compareTo(MIN_WAIT) < 0 ? MIN_WAIT : left;
   }
 
-  /** Hands a request to a leader's control loop, in the caller's name. */
+  /** Submits a request to the leader's control loop on behalf of this context's actor. */
   public <T> CompletionStage<T> submitTo(ControlLoop control, Function<Transaction, T> request) {
     return actor.equals(Actor.current())
         ? control.submit(request)

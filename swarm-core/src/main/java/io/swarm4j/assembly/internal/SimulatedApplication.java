@@ -4,20 +4,20 @@ import io.swarm4j.model.NodeDescription;
 import java.time.Duration;
 
 /**
- * The application that the members of a simulated cluster run. The parts of a simulation implement
- * it if they know declared workers, which the core does not.
+ * Describes the application that the members of a simulated cluster run. A simulation that supports
+ * declared workers implements this interface, because the core module cannot depend on them.
  */
 public interface SimulatedApplication {
-  /** The image of its scheduled job, without a tag. */
+  /** The image of the application's scheduled job, without a tag. */
   String JOB_IMAGE = "swarm4j/worker/report";
 
-  /** The time between two runs of that job. */
+  /** The interval between two runs of the application's scheduled job. */
   Duration JOB_PERIOD = Duration.ofSeconds(10);
 
   /**
-   * Adds the images and workers of a release to a member's description.
+   * Adds the images and declared workers of a release of the application to a member's description.
    *
-   * @param release from 1
+   * @param release the number of the release, starting at 1
    */
   NodeDescription describe(NodeDescription member, int release);
 }

@@ -8,31 +8,36 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A program with records, transactions and a controller, as it runs beside one simulated manager.
- * Each request has an id, and fails or completes like a transaction.
+ * A simulated platform application that uses records, transactions and a controller, and runs on
+ * one simulated manager. Each operation is a transaction with a request id.
  */
 public interface SimulatedPlatform extends AutoCloseable {
 
-  /** The parts of a simulation implement it if they know transactions, which the core does not. */
+  /**
+   * Starts and checks simulated platforms. A simulation that supports transactions implements this
+   * interface, because the core module cannot depend on them.
+   */
   interface Factory {
     SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder, ReadBarrier reads);
 
     /**
-     * What is wrong with a committed state, in words.
+     * Returns a description of each invariant of the platform that a committed state violates.
      *
-     * @param confirmed ids of requests that were confirmed before it
-     * @param atRest whether the controller has had time to do all its work
+     * @param confirmed the ids of the requests that were confirmed before {@code view} was taken
+     * @param atRest whether the controller has had time to finish all its work
      */
     List<String> problems(View view, Set<String> confirmed, boolean atRest);
   }
 
-  /** Moves credit between two accounts. */
+  /** Transfers credit from one account to another. */
   CompletionStage<Long> transfer(String request, String from, String to, int amount);
 
-  /** Asks for a release of an app, unless there are too many apps. */
+  /**
+   * Requests the deployment of a release of an app, unless the platform already has too many apps.
+   */
   CompletionStage<Long> deploy(String request, String app, int release);
 
-  /** Removes an app with all that it owns. */
+  /** Removes an app and all objects that the app owns. */
   CompletionStage<Long> remove(String request, String app);
 
   @Override

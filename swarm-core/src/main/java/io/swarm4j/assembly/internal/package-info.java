@@ -1,6 +1,10 @@
 /**
- * <strong>Not API.</strong> Assembles a manager and an agent. The embedded swarm, the node and the
- * simulator all do it here, and differ in log, transport, runtime and time.
+ * Assembles managers and agents from their parts, and forwards writes from followers to the leader.
+ * <strong>This package is not public API.</strong>
+ *
+ * <p>The embedded swarm, the node process and the simulator all use these classes, and differ only
+ * in their log, transport, runtime and time. Start with {@link
+ * io.swarm4j.assembly.internal.ManagerAssembly}.
  */
 @NullMarked
 package io.swarm4j.assembly.internal;

@@ -17,36 +17,51 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part in forming a cluster: asks the configured addresses what they have, and founds,
- * joins or waits. Runs on one loop.
+ * Runs the cluster formation protocol on one member. The member polls the configured addresses for
+ * their {@link Standing}, and then founds a swarm, joins one or waits. The protocol prefers waiting
+ * to the risk of a second swarm, and follows these rules:
  *
  * <ol>
- *   <li>A swarm is founded only when all members have answered that their disks are empty, and only
- *       by the one with the lowest address.
- *   <li>The application can use a swarm only once all members have had a vote in it. Until then it
- *       holds nothing of value, and is given up if a lost disk has cost it its quorum. So two
- *       swarms in use would need twice as many disks as there are members.
- *   <li>An empty member always joins under a new identity ({@link MemberReplacement}), so that no
- *       identity forgets a vote or an entry that it has acknowledged.
- *   <li>A member that is configured with the id of its swarm founds none, and joins no other. The
- *       rules before hold only for the members that the addresses lead to: without the id, a name
- *       that is switched to empty members gives a second swarm.
+ *   <li>A swarm is founded only when all members have reported empty disks, and only by the member
+ *       with the lowest address.
+ *   <li>The application can use a swarm only after all members have become voters in it. Until then
+ *       the swarm holds no valuable data, and is discarded if a lost disk costs it its quorum. Two
+ *       swarms in use would therefore need twice as many disks as there are members.
+ *   <li>A member with an empty disk always joins under a new identity (see {@link
+ *       MemberReplacement}), so no identity ever forgets a vote or an entry that it has
+ *       acknowledged.
+ *   <li>A member that is configured with a swarm id never founds a swarm, and joins no other swarm.
+ *       The first three rules cover only the members behind the configured addresses. Without the
+ *       id, pointing the DNS name at empty members creates a second swarm.
  * </ol>
  *
- * <p>A member of a swarm that has a leader sends nothing, except after another member has started,
- * and now and then to the addresses of a name, to notice such a swarm.
+ * <p>Once its swarm has a leader, a member polls only after another member has started. If the
+ * members are configured as a DNS name, it also polls periodically to detect a second swarm.
+ *
+ * <p>This class holds the last response from each address and runs on one loop. {@link Survey}
+ * derives the decisions from these responses, and {@link Member} carries them out.
  */
 public final class Formation {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-  /** The longest pause after steps that fail, each of which may cost the leader some commits. */
+  /**
+   * The maximum backoff after a failed step, such as a join. Each attempt can cost the leader
+   * several commits.
+   */
   private static final Duration MAX_REST = Duration.ofSeconds(3);
 
-  /** How often each member must confirm a dead end: single answers may be from different times. */
+  /**
+   * The number of responses from each member that must show that the swarm cannot finish forming
+   * before it is discarded. A single round is not enough, because its responses are from different
+   * moments.
+   */
   private static final int CONFIRMATIONS = 8;
 
-  /** How often a member that lacks nothing asks those behind a name. */
+  /**
+   * The interval at which a member of a working swarm polls the addresses behind the DNS name, to
+   * detect a second swarm.
+   */
   private static final Duration NAME_CHECK_INTERVAL = Duration.ofSeconds(30);
 
   private static final String NOT_ASKED = "no answer yet";
@@ -65,59 +80,85 @@ public final class Formation {
   private boolean resolving;
   private boolean acting;
 
-  /** Whether the pause after a step that failed is still to pass. */
+  /** Whether this member is backing off after a failed step. */
   private boolean resting;
 
-  /** Whether all addresses are to be asked once, although this member lacks nothing. */
+  /**
+   * Whether all addresses must be polled once more, even if this member already belongs to a
+   * working swarm.
+   */
   private boolean curious = true;
 
-  /** The process, disk and connections of a member. No method blocks. */
+  /**
+   * Gives the formation protocol access to the local member's manager, disk and network. No method
+   * may block.
+   */
   public interface Member {
 
-    /** Its standing now. Any thread. */
+    /** Returns the current status of the local member. May be called from any thread. */
     Standing standing();
 
-    /** Whether its copy of the state has a voting manager for each configured member. */
+    /**
+     * Checks whether the local replica of the state lists a voting manager for each configured
+     * member.
+     */
     boolean seesAllMembers();
 
-    /** The addresses of all members; fails with the reason if a name does not resolve. */
+    /**
+     * Resolves the addresses of all members. The stage fails if the DNS name cannot be resolved.
+     */
     CompletionStage<List<String>> addresses();
 
-    /** The standing of the member at an address; fails with the reason, in limited time. */
+    /**
+     * Requests the status of the member at an address. The stage fails if that member does not
+     * respond within a timeout.
+     */
     CompletionStage<Standing> ask(String address);
 
-    /** Founds a swarm, which is forming then. */
+    /** Founds a new swarm, which puts the local member into the phase {@code FORMING}. */
     CompletionStage<?> found(String ownAddress);
 
-    /** Asks a leader for a place, and becomes a voting manager there. */
+    /** Asks a leader for admission, and joins its swarm as a voting manager. */
     CompletionStage<?> join(String leader, String ownAddress);
 
-    /** Stores that its swarm is formed, and lets the application use it. */
+    /**
+     * Records on disk that the swarm has finished forming, and makes the swarm available to the
+     * application.
+     */
     CompletionStage<?> confirm();
 
-    /** Starts the manager whose state is on its disk. */
+    /** Starts the local manager from the state on its disk. */
     CompletionStage<?> resume();
 
-    /** Stops its manager and empties its disk. */
+    /** Stops the local manager and deletes its data from disk. */
     CompletionStage<?> discard(String why);
 
-    /** As the leader, does {@link MemberReplacement#releaseSurplus} if there is any. */
+    /**
+     * Calls {@link MemberReplacement#releaseSurplus} if the swarm has a surplus member. This is
+     * called only on the leader.
+     */
     default void releaseSurplus() {}
 
-    /** Tells the operator of a conflict between members; called once for each. */
+    /**
+     * Warns the operator that the configuration or data of two members conflict. This is called
+     * once for each conflict.
+     */
     void warn(String conflict);
 
-    /** Tells the operator why this member does not get further; called once for each reason. */
+    /**
+     * Reports to the operator why the local member cannot make progress. This is called once for
+     * each reason.
+     */
     void delayed(String reason);
   }
 
-  /** What was heard last, for other threads. */
+  /** A snapshot of the latest responses and errors by address, which other threads can read. */
   private record Heard(
       SortedMap<String, Standing> answers,
       SortedMap<String, String> silent,
       @Nullable String failure) {}
 
-  /** One address. */
+  /** The polling state of one configured address. */
   private static final class Peer {
     @Nullable Standing answer;
     String silence = NOT_ASKED;
@@ -126,9 +167,11 @@ public final class Formation {
   }
 
   /**
-   * Begins with {@link #start}, and ends with {@code loop}.
+   * Creates the protocol instance. It runs from the call of {@link #start} until {@code loop} is
+   * closed.
    *
-   * @param swarm the id of the only swarm that this member may be part of; empty for any
+   * @param swarm the id of the only swarm that this member may belong to, or an empty string for
+   *     any swarm
    */
   public Formation(Loop loop, Member member, String swarm) {
     this.swarm = swarm;
@@ -148,7 +191,10 @@ public final class Formation {
     loop.schedule(NAME_CHECK_INTERVAL, this::checkName);
   }
 
-  /** Another member has asked this one; if it is new, all are asked again soon. Any thread. */
+  /**
+   * Handles a status request from another member. If that member's process is unknown, all
+   * addresses are polled again soon. May be called from any thread.
+   */
   public void greetedBy(long instance) {
     loop.execute(
         () -> {
@@ -163,7 +209,10 @@ public final class Formation {
         });
   }
 
-  /** What this member waits for, or that it knows of a second swarm. Any thread. */
+  /**
+   * Returns messages for the operator that explain what this member is waiting for, or that report
+   * a second swarm. May be called from any thread.
+   */
   public List<String> troubles() {
     Standing own = member.standing();
     Heard last = heard;
@@ -228,7 +277,7 @@ public final class Formation {
   private void ask(String address, Peer peer) {
     Standing last = peer.answer;
     if (last != null && last.instance() == member.standing().instance()) {
-      peer.deadEnds = CONFIRMATIONS; // its own standing is always the current one
+      peer.deadEnds = CONFIRMATIONS; // This is the local member, whose status is always current.
     } else if (!peer.asking) {
       peer.asking = true;
       member
@@ -241,9 +290,9 @@ public final class Formation {
   private void answered(
       String address, Peer peer, @Nullable Standing answer, @Nullable Throwable failed) {
     if (peers.get(address) != peer) {
-      return; // it was asked before the last step
+      return; // The response is stale, because the request was sent before the last step.
     }
-    // Up to 0.3.0, a member that resumes answers before it knows its swarm.
+    // Up to version 0.3.0, a restarting member responds before it knows the id of its swarm.
     boolean early = answer != null && answer.holdsState() && answer.swarm().isEmpty();
     if (answer != null && !answer.equals(peer.answer)) {
       pause = FIRST_PAUSE;
@@ -263,7 +312,8 @@ public final class Formation {
     Standing own = member.standing();
     Survey survey = survey(own, heard);
     report(survey);
-    curious |= survey.secondSwarm().isPresent(); // to see when it is gone
+    // Keep polling, to notice when the second swarm is gone.
+    curious |= survey.secondSwarm().isPresent();
     boolean deadEnd = own.phase() == Phase.FORMING && survey.isDeadEnd();
     if (!deadEnd) {
       peers.values().forEach(peer -> peer.deadEnds = 0);
@@ -288,7 +338,10 @@ public final class Formation {
     }
   }
 
-  /** Tells of each conflict once, and of what an outsider waits for once that has lasted. */
+  /**
+   * Reports each new conflict once. If the local manager has not started, also reports what it is
+   * waiting for, but only after polling has slowed to the maximum interval.
+   */
   private void report(Survey survey) {
     List<String> conflicts = survey.conflicts();
     conflicts.stream().filter(each -> !warned.contains(each)).forEach(member::warn);

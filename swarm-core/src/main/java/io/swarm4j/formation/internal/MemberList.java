@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * The configured members of a cluster.
  *
- * @param entries their addresses, sorted; or the one DNS name, with the port
- * @param size how many members there are
- * @param dns whether the only entry is a name that resolves to all of them
+ * @param entries the sorted addresses of the members, or a single DNS name with a port
+ * @param size the number of members
+ * @param dns whether the only entry is a DNS name that resolves to all members
  */
 public record MemberList(List<String> entries, int size, boolean dns) {
 
@@ -15,12 +15,12 @@ public record MemberList(List<String> entries, int size, boolean dns) {
     entries = entries.stream().sorted().toList();
   }
 
-  /** One member at each address. */
+  /** Creates a list with one member at each address. */
   public static MemberList of(List<String> addresses) {
     return new MemberList(addresses, addresses.size(), false);
   }
 
-  /** {@code size} members at the addresses of a name. */
+  /** Creates a list of {@code size} members whose addresses are resolved from a DNS name. */
   public static MemberList named(String name, int size) {
     return new MemberList(List.of(name), size, true);
   }
