@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes a record as its length in bytes, a presence bitmap, and the present components in
  * declaration order. Each bitmap byte covers seven components, and its eighth bit indicates that
- * another bitmap byte follows.
+ * another bitmap byte follows. Trailing empty bitmap bytes are written too, because their space is
+ * reserved before the components are written.
  *
  * <p>The length lets a reader skip unknown components, and the bitmap shows which components the
  * writer omitted or did not have. A record whose components are all omitted has length zero.
@@ -66,10 +67,7 @@ final class RecordValueCodec extends ValueCodec {
       out.truncate(bitsAt);
       bitBytes = 0;
     }
-    for (int i = 0;
-        i < bitBytes;
-        // Empty bitmap bytes are written too, so that the reader consumes all reserved bytes.
-        i++) {
+    for (int i = 0; i < bitBytes; i++) {
       int more = i < bitBytes - 1 ? CONTINUES : 0;
       out.setByte(bitsAt + i, (int) (bits & (CONTINUES - 1)) | more);
       bits >>>= BITS_PER_BYTE;
