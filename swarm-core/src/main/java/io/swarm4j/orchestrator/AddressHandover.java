@@ -16,14 +16,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a task before its successor is prepared, where the successor can get no address but that
- * one: a fixed address, or the last of a network. The task keeps running if another one would get
- * the address, or if one is about to become free anyway.
+ * Stops a running task early if its replacement cannot get an IP address in any other way. This
+ * happens when the service has a fixed address, or the network has no free address left.
+ *
+ * <p>The old task keeps running if a different task would get the released address, or if another
+ * address is about to become free.
  */
 final class AddressHandover {
   private final Set<TaskId> successors = new LinkedHashSet<>();
 
-  /** Tasks without an address that take over from no other. */
+  /**
+   * The tasks that are waiting for an address and do not replace a running task. They compete with
+   * replacements for a released address.
+   */
   private final Set<TaskId> rivals = new LinkedHashSet<>();
 
   void clear() {
@@ -31,7 +36,7 @@ final class AddressHandover {
     rivals.clear();
   }
 
-  /** Takes note of a task that has changed. */
+  /** Tracks a changed task if it is waiting for an address. */
   void consider(Task task) {
     if (lacksAddress(task)) {
       (task.takeover() == null ? rivals : successors).add(task.id());
@@ -48,7 +53,7 @@ final class AddressHandover {
         && lack.resource().equals("address");
   }
 
-  /** Ends the tasks whose addresses their successors need. */
+  /** Stops the tasks whose addresses are needed by their replacements. */
   void work(Transaction tx) {
     if (successors.isEmpty()) {
       return;
@@ -91,7 +96,10 @@ final class AddressHandover {
         .anyMatch(rival -> Objects.equals(rival.status().reason(), next.status().reason()));
   }
 
-  /** Whether a task of the service is ending on a connected node, and so returns an address. */
+  /**
+   * Checks whether the service is about to release an address anyway, because one of its tasks is
+   * stopping on a reachable node, or is already taking over from another task.
+   */
   private static boolean isAboutToBeFreed(Transaction tx, Task next) {
     return tx.tasksOf(next.serviceId()).stream()
         .filter(task -> !task.attachments().isEmpty() && !task.state().isTerminal())

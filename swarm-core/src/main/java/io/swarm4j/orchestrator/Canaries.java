@@ -14,13 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The extra slots in which a held release runs. They are numbered, also those of a global service,
- * and {@link ReplicatedServices} keeps them filled like any other.
+ * Manages the extra slots in which the canary tasks of a held release run. Canary slots are
+ * numbered, even in a global service, and {@link ReplicatedServices} keeps them filled like
+ * ordinary slots.
  */
 final class Canaries {
   private Canaries() {}
 
-  /** How many canaries the service's policy asks for now. */
+  /**
+   * Returns the number of canaries that the update policy requires at the service's current size.
+   */
   static int wanted(State state, Service service) {
     int tasks =
         service.spec().mode() instanceof ServiceMode.Replicated mode
@@ -34,9 +37,10 @@ final class Canaries {
   }
 
   /**
-   * Removes the tasks of the slots beyond {@code count}, and those of an earlier release.
+   * Changes the number of canary slots to {@code count}. Removes the tasks of surplus slots, and
+   * canary tasks that run an earlier release.
    *
-   * @return the service, not stored yet, with that many canary slots
+   * @return the service with its new canary slots; the caller must store it
    */
   static Service resize(Transaction tx, Service service, int count) {
     Hold hold = service.hold();
@@ -65,7 +69,7 @@ final class Canaries {
     return state.tasksIn(service.id(), new SlotKey.Numbered(slot));
   }
 
-  /** The canaries that serve, at most one for each slot. */
+  /** Returns the canary tasks that are ready to serve traffic, at most one for each slot. */
   static List<Task> ready(State state, Service service) {
     return service.canarySlots().stream()
         .flatMap(slot -> tasks(state, service, slot).stream().filter(Canaries::serves).limit(1))
@@ -77,14 +81,18 @@ final class Canaries {
   }
 
   /**
-   * Whether the node of a task vouches for its status; under a new leader it has to report first.
+   * Checks whether a task's status is current, which requires that its node is ready. After a
+   * change of leader, the node must register again first.
    */
   static boolean isConfirmed(Transaction state, Task task) {
     Node node = PendingStarts.nodeOf(state, task);
     return node != null && node.status().state() == Node.NodeState.READY;
   }
 
-  /** The canaries that have ended by themselves, at most one for each slot. */
+  /**
+   * Returns the canary tasks that have exited or failed without being stopped, at most one for each
+   * slot.
+   */
   static List<Task> failed(State state, Service service) {
     return service.canarySlots().stream()
         .flatMap(
@@ -97,10 +105,11 @@ final class Canaries {
   }
 
   /**
-   * Makes ordinary tasks of the canaries: as many old slots go in the same step, those first that
-   * do not serve. A global service has its tasks by node, and so keeps no canary.
+   * Turns the canaries into ordinary replicas, and removes surplus old slots in the same
+   * transaction. Old slots that do not serve traffic are removed first. The canaries of a global
+   * service are removed instead, because its tasks are bound to nodes.
    *
-   * @return the service, not stored yet, without canary slots
+   * @return the service without canary slots; the caller must store it
    */
   static Service adopt(Transaction tx, Service service) {
     if (!(service.spec().mode() instanceof ServiceMode.Replicated mode)) {

@@ -10,35 +10,47 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The steps of the leader's wall clock, measured against its monotonic clock. A wait that is
- * counted from a stored time stamp {@linkplain #adjust adjusts} the stamp first, so that no step
- * makes it longer or shorter. A stamp from the future, which an earlier leader has left, counts
- * from the moment at which it is first met. For use on the leader's loop only.
+ * Detects jumps of the leader's wall clock by comparing it with the monotonic clock.
+ *
+ * <p>A wait that must survive a change of leader is measured from a stored timestamp. Callers
+ * {@linkplain #adjust adjust} that timestamp first, so that a jump of the clock does not lengthen
+ * or shorten the wait. If an earlier leader has left a timestamp in the future, the wait starts
+ * when this leader first reads the timestamp.
+ *
+ * <p>Only the last 16 jumps are remembered, and only in memory. This class is confined to the
+ * leader's loop.
  */
 final class ClockSteps {
   private static final Duration MIN_STEP = Duration.ofSeconds(1);
   private static final int MAX_KEPT = 16;
   private static final int MAX_AHEAD = 10_000;
 
-  /** Followers stamp the requests that they run, by a clock that may be a little ahead. */
+  /**
+   * How far a timestamp may lie in the future and still be used unchanged. Followers put timestamps
+   * on the requests that they run, and their clocks can be slightly ahead.
+   */
   private static final Duration MAX_LEAD = Duration.ofSeconds(2);
 
-  /** A control that knows the steps of its clock. */
+  /** Implemented by a {@link Control} that tracks the jumps of its clock. */
   interface Known {
     ClockSteps steps();
   }
 
   /**
-   * A time in which the wall clock has not stepped.
+   * A period during which the wall clock did not jump.
    *
-   * @param origin what the wall clock showed when the monotonic one showed zero
+   * @param origin the wall-clock time that corresponds to zero on the monotonic clock in this
+   *     period
    */
   private record Period(Instant origin, Instant from, Instant to) {}
 
   private final Loop loop;
   private final ArrayDeque<Period> past = new ArrayDeque<>();
 
-  /** Stamps of an earlier leader that lie in the future, and when they were first met. */
+  /**
+   * Maps each future timestamp that an earlier leader has left to the time when this leader first
+   * read it.
+   */
   private final Map<Instant, MonotonicTime> ahead = new LinkedHashMap<>();
 
   private Instant origin;
@@ -49,17 +61,26 @@ final class ClockSteps {
     this.origin = MonotonicTime.now(loop).originOf(loop.now());
   }
 
-  /** A stamp as the clock of today would have made it. */
+  /**
+   * Corrects a stored timestamp for the jumps that the wall clock has made since the timestamp was
+   * taken.
+   */
   static Instant adjust(Control control, Instant stamp) {
     return control instanceof Known known ? known.steps().adjust(stamp) : stamp;
   }
 
-  /** What is left of a wait that began at a stamp; negative if it is over. */
+  /**
+   * Returns the remaining time of a wait that began at the stored timestamp {@code since}. The
+   * result is negative if the wait is over.
+   */
   static Duration remaining(Control control, Instant since, Duration wait) {
     return wait.minus(Duration.between(adjust(control, since), control.now()));
   }
 
-  /** Notices a step; before anything is stamped in a turn. */
+  /**
+   * Records a jump of the wall clock, if there was one. Must be called at the start of each control
+   * loop iteration, before any timestamp is taken.
+   */
   void check() {
     MonotonicTime monotonic = MonotonicTime.now(loop);
     Instant now = loop.now();

@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Moves tasks away from an active node that no longer satisfies the service's constraints or has
- * the resources that they reserve, as their service's {@link MovePolicy} says.
+ * Moves tasks off an active node that no longer satisfies their placement constraints, or no longer
+ * has the resources that they reserve. The service's {@link MovePolicy} determines how the tasks
+ * move.
  *
- * <p>Unlike Docker it judges only tasks that were really assigned, so that a global service which
- * does not fit a node waits there instead of being rejected again and again; and it leaves a task's
- * state to its node.
+ * <p>Unlike Docker, this reconciler checks only tasks that were actually assigned. The task of a
+ * global service that does not fit on a node therefore stays pending, instead of being rejected
+ * repeatedly. It also changes only the desired state of an assigned task, and leaves the actual
+ * state to the node.
  */
 public final class ConstraintEnforcer implements Reconciler {
   static final String ERR = "assigned node no longer meets constraints";
@@ -71,7 +73,8 @@ public final class ConstraintEnforcer implements Reconciler {
     tasks.sort(
         Comparator.comparing((Task task) -> task.meta().createdAt()).thenComparing(Task::id));
     for (Task each : tasks) {
-      Task task = tx.task(each.id()); // as it is now: the move of one may end another
+      // Read the task again, because moving an earlier task may have stopped this one.
+      Task task = tx.task(each.id());
       if (task == null || !task.isDesiredAlive() || !NodeLoad.takesRoom(task)) {
         continue;
       }
@@ -88,8 +91,9 @@ public final class ConstraintEnforcer implements Reconciler {
   }
 
   /**
-   * What a task has to meet: a change of the placement alone holds for tasks that were not replaced
-   * for it, too; but while a roll-out is under way it decides when they are.
+   * Returns the placement that a task must satisfy. This is normally the service's current
+   * placement, even if the task was started under an earlier spec. A task that a roll-out has yet
+   * to replace keeps its own placement, so that the roll-out decides when it stops.
    */
   private static Placement placement(Transaction tx, Service service, Task task) {
     boolean awaited =
@@ -101,7 +105,7 @@ public final class ConstraintEnforcer implements Reconciler {
     String detail = "node " + node.hostname() + " " + what;
     if (task.slot() instanceof SlotKey.OnNode
         && !service.stable().spec().task().placement().allows(node)) {
-      return; // it has no successor in its slot: GlobalMoves ends it
+      return; // A global task cannot move to another node. GlobalMoves stops it instead.
     }
     if (MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
         != OnPlacementChange.NEW_TASKS) {
@@ -112,7 +116,7 @@ public final class ConstraintEnforcer implements Reconciler {
   @Override
   public void end() {}
 
-  /** What is left of a node's resources. */
+  /** Tracks how much of a node's resources is left as tasks are counted against them. */
   private static final class Remaining {
     private long nanoCpus;
     private long memoryBytes;

@@ -10,30 +10,33 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Reconciler} may ask of its surroundings. For use on the leader's loop only. */
+/**
+ * Gives a {@link Reconciler} access to time, randomness, ids and timers. It may be used only on the
+ * leader's loop.
+ */
 public interface Control {
 
-  /** The current time. */
+  /** Returns the current time. */
   Instant now();
 
-  /** New ids. */
+  /** Returns the generator for the ids of new objects. */
   Ids ids();
 
-  /** The leader's source of chance. */
+  /** Returns the leader's source of randomness. */
   Chance chance();
 
-  /** Asks for one more turn, even if nothing changes. */
+  /** Requests another iteration of the control loop, even if the state does not change. */
   void again();
 
   /**
-   * Runs {@code work} at the start of a turn once {@code delay} has passed, unless leadership ends
-   * before.
+   * Runs {@code work} in a transaction of the control loop after {@code delay}, before the
+   * reconcilers of that iteration. The work is dropped if this manager loses leadership first.
    */
   Timer after(Duration delay, Consumer<Transaction> work);
 
   /**
-   * Completes, on the loop, once all that was written so far, in this turn too, is committed; fails
-   * if leadership ends before.
+   * Returns a stage that completes on the leader's loop once all writes so far, including those of
+   * the current transaction, are committed. The stage fails if this manager loses leadership first.
    */
   CompletionStage<@Nullable Void> committed();
 }

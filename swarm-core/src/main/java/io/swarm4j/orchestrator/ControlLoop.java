@@ -28,23 +28,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's one loop: it takes requests in, lets every {@link Reconciler} follow up, and
- * proposes the result as one entry of the log; then the next turn begins.
+ * The leader's control loop, which performs all writes to the state. Each iteration, called a turn,
+ * runs the queued requests in one transaction, lets every {@link Reconciler} react to the changes,
+ * and proposes the result as one log entry.
  *
- * <p>A turn starts as soon as there is something to do; what arrives during a turn waits for the
- * next one, so that load is batched and a lone request is never delayed. A request that fails
- * leaves no trace. No answer, not even a refusal, is given before the state that it rests on is
- * committed. Two requests never write one object in one turn, so that a version names one value. A
- * reconciler that throws costs the turn: its writes are dropped and all reconcilers start afresh
- * from the committed state.
+ * <p>A turn starts as soon as there is work. Work that arrives during a turn waits for the next
+ * turn, so requests are batched under load, while a single request is not delayed. The loop gives
+ * these guarantees:
+ *
+ * <ul>
+ *   <li>A request that throws an exception has no effect.
+ *   <li>No result, not even a rejection, is returned before the state on which it was computed is
+ *       committed.
+ *   <li>Two requests never write the same object in one turn, so an object's version identifies
+ *       exactly one value.
+ *   <li>If a reconciler throws an exception, all writes of the turn are discarded, and all
+ *       reconcilers restart from the committed state.
+ * </ul>
+ *
+ * <p>This class owns the queues of pending work and of the changes that each reconciler has not
+ * seen yet. Everything runs on the manager's loop. Reconcilers therefore need no locks, but a slow
+ * request or reconciler delays all others.
  */
 public final class ControlLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
-  /** Proposals under way from which the next turn waits; what arrives meanwhile is coalesced. */
+  /**
+   * The maximum number of uncommitted log entries. At this limit the next turn waits, and work that
+   * arrives in the meantime is batched.
+   */
   private static final int MAX_IN_FLIGHT = 16;
 
-  /** Rounds of follow-ups in one turn; more than that are left to the next. */
+  /**
+   * The maximum number of passes over the reconcilers in one turn. Any remaining work is left to
+   * the next turn.
+   */
   private static final int MAX_ROUNDS = 64;
 
   private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
@@ -66,9 +84,9 @@ public final class ControlLoop implements AutoCloseable {
   private boolean suspended;
 
   /**
-   * Makes the loop; it starts to turn when {@code store} is opened and this manager leads.
+   * Creates the control loop. It runs once {@code store} is open and this manager is the leader.
    *
-   * @param reconcilers in the order in which they follow up
+   * @param reconcilers the reconcilers, in the order in which they run
    */
   public ControlLoop(Store store, Loop loop, Chance chance, List<Reconciler> reconcilers) {
     this.store = store;
@@ -81,11 +99,12 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   /**
-   * Hands in a request. Any thread.
+   * Queues a request for the next transaction. May be called from any thread.
    *
-   * @param request reads and writes the transaction; what it throws fails the stage, and nothing of
-   *     it is kept. It runs again in the next turn if another request has written the same object
-   * @return completes on the loop once what was written is committed
+   * @param request reads and writes the transaction. If it throws, its writes are discarded and the
+   *     returned stage fails. It runs again in the next turn if another request has written the
+   *     same object in this turn
+   * @return a stage that completes on the manager's loop once the writes are committed
    */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -102,7 +121,7 @@ public final class ControlLoop implements AutoCloseable {
             planTurn();
           }
         };
-    if (closed || loop.isCurrent()) { // once closed, the loop may take no more work
+    if (closed || loop.isCurrent()) { // After close(), the loop may no longer accept work.
       enqueue.run();
     } else {
       loop.execute(enqueue);
@@ -111,9 +130,11 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   /**
-   * Hands in a write of the engine's own, which does not fail. Loop only.
+   * Queues an internal write, such as a status update, for the next transaction. Unlike a request,
+   * the write must not throw. Must be called on the manager's loop.
    *
-   * @return completes once it is committed; fails if this manager does not lead
+   * @return a stage that completes once the write is committed, and fails if this manager is not
+   *     the leader
    */
   public CompletionStage<@Nullable Void> offer(Consumer<Transaction> duty) {
     if (!leading || closed) {
@@ -126,12 +147,14 @@ public final class ControlLoop implements AutoCloseable {
     return accepted.done;
   }
 
-  /** Whether this manager leads. Loop only. */
+  /** Returns whether this manager is the leader. Must be called on the manager's loop. */
   public boolean isLeading() {
     return leading;
   }
 
-  /** New ids; for requests, on the loop. */
+  /**
+   * Returns the generator for the ids of new objects. Requests may use it on the manager's loop.
+   */
   public Ids ids() {
     return ids;
   }
@@ -149,7 +172,7 @@ public final class ControlLoop implements AutoCloseable {
       return;
     }
     if (store.inFlight() >= MAX_IN_FLIGHT) {
-      return; // the next commit plans a turn
+      return; // The next commit schedules another turn.
     }
     again = false;
     steps.check();
@@ -191,7 +214,10 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /** Whether a request has changed an object that already had this turn's version. */
+  /**
+   * Checks whether the last request changed an object that had already been written in the same
+   * transaction.
+   */
   private static boolean overwrites(StoreTransaction tx, StoreTransaction.Savepoint before) {
     for (Change change : tx.journal().subList(before.journalSize(), tx.size())) {
       if (isOfTurn(change.before(), tx) && isOfTurn(before.state().object(change.id()), tx)) {
@@ -213,7 +239,10 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /** Lets each stage see what it has not seen, until none writes any more. */
+  /**
+   * Passes the new changes to each reconciler in order, and repeats this until no reconciler writes
+   * anything. Stops early if the transaction is full or the round limit is reached.
+   */
   private void followUp(StoreTransaction tx) {
     int read = 0;
     for (int round = 0; round < MAX_ROUNDS; round++) {
@@ -312,7 +341,10 @@ public final class ControlLoop implements AutoCloseable {
     begun = false;
   }
 
-  /** Ends all components; requests that wait are refused. Loop only. Idempotent. */
+  /**
+   * Stops all reconcilers and fails the queued requests. Must be called on the manager's loop.
+   * Further calls have no effect.
+   */
   @Override
   public void close() {
     if (!closed) {
@@ -350,9 +382,9 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /** Who waits for the end of a turn. */
+  /** A request or internal write whose caller waits for the transaction to be committed. */
   private interface Outcome {
-    /** Nothing more is written in this turn. */
+    /** Called after the last write of the transaction, before the commit. */
     default void turnEnds(Transaction tx) {}
 
     void answer();
@@ -378,7 +410,7 @@ public final class ControlLoop implements AutoCloseable {
     private final String actor;
     private final CompletableFuture<T> result;
 
-    @SuppressWarnings("NullAway.Init") // set by run before answer is called
+    @SuppressWarnings("NullAway.Init") // Set by run(), which is called before answer().
     private T value;
 
     private @Nullable Throwable refusal;
@@ -402,9 +434,12 @@ public final class ControlLoop implements AutoCloseable {
       }
     }
 
-    /** The caller gets the object that its version names, with what reconcilers have added. */
+    /**
+     * Refreshes the result if it is an object that was written in this transaction. The caller thus
+     * receives exactly the committed version, including the changes that reconcilers have made.
+     */
     @Override
-    @SuppressWarnings("unchecked") // the same id leads to an object of the same type
+    @SuppressWarnings("unchecked") // An id always refers to objects of one type.
     public void turnEnds(Transaction tx) {
       if (value instanceof StoreObject written && isOfTurn(written, tx)) {
         value = (T) Objects.requireNonNullElse(tx.object(written.id()), written);
@@ -426,7 +461,7 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /** A reconciler and what it has not seen yet. */
+  /** A reconciler and the changes that it has not processed yet. */
   private static final class Stage {
     private final Reconciler reconciler;
     private final List<List<Change>> unread = new ArrayList<>();

@@ -15,20 +15,27 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether services are as far as those want them that depend on them.
+ * Evaluates the start-up dependencies between services.
  *
- * <p>A service has started or is healthy as soon as one of its tasks is; it has completed when all
- * of its tasks have. No service waits for a service that wants no tasks.
+ * <p>A service counts as started or healthy as soon as one of its tasks is. It counts as completed
+ * when all of its tasks have completed. A dependency on a service with zero replicas is always
+ * satisfied.
  */
 final class Dependencies {
   private Dependencies() {}
 
-  /** The first dependency of a task that is not satisfied; null if all are. */
+  /**
+   * Returns the first unsatisfied dependency of a task, or null if all its dependencies are
+   * satisfied.
+   */
   static @Nullable Dependency unmet(State state, Task task) {
     return unmet(state, task.scope(), state.specOf(task));
   }
 
-  /** The same for a spec in a scope. */
+  /**
+   * Returns the first unsatisfied dependency of a spec in the given scope, or null if all its
+   * dependencies are satisfied.
+   */
   static @Nullable Dependency unmet(State state, String scope, ServiceSpec spec) {
     for (Dependency dependency : spec.task().dependsOn()) {
       if (!isMet(state.in(scope), dependency)) {
@@ -85,12 +92,12 @@ final class Dependencies {
         && (service.job() == null || task.iteration() == service.job().iteration());
   }
 
-  /** Why a task waits, as data. */
+  /** Returns the structured reason for a task that is waiting for the given dependency. */
   static Reason reason(Dependency unmet) {
     return new Reason.Waiting(unmet.service(), unmet.condition());
   }
 
-  /** Why a task waits, in words. */
+  /** Returns the status message for a task that is waiting for the given dependency. */
   static String text(Dependency unmet) {
     return "waiting until service "
         + unmet.service()
@@ -99,8 +106,9 @@ final class Dependencies {
   }
 
   /**
-   * Whether a removed service must keep running because removed services whose tasks still run
-   * asked to end before it.
+   * Checks whether a removed service must keep running for now. This is the case while another
+   * removed service that depends on it with {@code stopInReverse} still has tasks that have not
+   * stopped.
    */
   static boolean isHeldByDependents(State state, Service service) {
     for (Service dependent : state.in(service.scope()).services()) {
@@ -121,7 +129,7 @@ final class Dependencies {
                     && dependency.service().equalsIgnoreCase(service.name()));
   }
 
-  /** A task that a node in reach has not ended yet. */
+  /** Checks whether a task has not terminated yet and is on a node that is not down. */
   private static boolean stillEnds(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
     return !task.state().isTerminal()

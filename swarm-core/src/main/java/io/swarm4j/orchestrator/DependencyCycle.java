@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds services that wait for each other. */
+/** Finds cycles in the dependencies between services. */
 public final class DependencyCycle {
   private DependencyCycle() {}
 
   /**
-   * The first cycle that can be reached, its first service repeated at the end; empty if there is
-   * none. Goes without recursion because a file may hold a very long chain.
+   * Returns the first dependency cycle that is reachable from a service, or an empty list if there
+   * is none. The first service of the cycle is repeated at the end of the list. The search is
+   * iterative, because a compose file can contain a very long chain of dependencies.
    *
-   * @param start where to look first
-   * @param waits whom each service waits for, by name
-   * @param done services that lead to no cycle that has not been reported; is added to
+   * @param start the name of the service at which the search starts
+   * @param waits maps the name of each service to the names of its dependencies
+   * @param done the services that have already been searched; this method adds the services that it
+   *     visits
    */
   public static List<String> from(String start, Map<String, List<String>> waits, Set<String> done) {
     if (done.contains(start)) {

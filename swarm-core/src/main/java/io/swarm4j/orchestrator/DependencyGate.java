@@ -23,33 +23,46 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets tasks go that wait, made ready, for other services to come to a state.
+ * Starts prepared tasks once the services that they depend on have reached the required condition.
  *
- * <p>Each new task waits, also one that replaces another: what a service needs in order to start it
- * needs whenever it starts. A task that runs is not ended when its dependencies fail.
+ * <p>Every new task waits for its dependencies, including a task that replaces another, because a
+ * service needs its dependencies at every start. A running task is not stopped when its
+ * dependencies fail.
  */
 public final class DependencyGate implements Reconciler {
   private final Map<Dependent, Waiting> waiting = new LinkedHashMap<>();
 
-  /** The same dependents by scope and name of the services that they depend on, in lower case. */
+  /**
+   * Indexes the keys of {@link #waiting} by the services that they depend on. Each index key
+   * consists of a scope and a lower-case service name.
+   */
   private final Map<String, Set<Dependent>> dependents = new HashMap<>();
 
   private final ArrayDeque<TaskId> due = new ArrayDeque<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  /** Tasks with the same dependencies. */
+  /**
+   * Identifies the tasks of one spec version of a service, which all have the same dependencies.
+   */
   private record Dependent(String scope, ServiceId service, long specVersion) {
     static Dependent of(Task task) {
       return new Dependent(task.scope(), task.serviceId(), task.specVersion());
     }
   }
 
-  /** The tasks of a dependent that wait, and the names under which it is indexed. */
+  /**
+   * The waiting tasks of a {@link Dependent}, and the keys under which it is indexed in {@link
+   * #dependents}.
+   */
   private record Waiting(Set<TaskId> tasks, List<String> names) {}
 
-  /** Whether the tasks that have this dependency may start, in a state of their scope. */
+  /**
+   * Checks whether a dependency is satisfied.
+   *
+   * @param state the state, confined to the scope of the dependent service
+   */
   public static boolean isMet(State state, Dependency dependency) {
     return Dependencies.isMet(state, dependency);
   }
@@ -137,7 +150,10 @@ public final class DependencyGate implements Reconciler {
     return service == null ? null : service.specAt(dependent.specVersion());
   }
 
-  /** Lets the tasks look again if they wait for something else now, or for nothing. */
+  /**
+   * Queues the waiting tasks for another start attempt if their dependencies are now satisfied, or
+   * if a different dependency now blocks them.
+   */
   private void review(Dependent dependent, Transaction tx) {
     ServiceSpec spec = spec(tx, dependent);
     Dependency unmet = spec == null ? null : Dependencies.unmet(tx, dependent.scope(), spec);

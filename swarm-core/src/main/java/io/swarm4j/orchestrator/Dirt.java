@@ -5,7 +5,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.store.State;
 
 /**
- * The former name of {@link OutdatedTasks}.
+ * The former name of {@link OutdatedTasks}, which is kept for compatibility.
  *
  * @deprecated use {@link OutdatedTasks}
  */
@@ -13,7 +13,7 @@ import io.swarm4j.store.State;
 public final class Dirt {
   private Dirt() {}
 
-  /** Whether {@code task} is to be replaced by one with the current spec. */
+  /** Checks whether {@code task} must be replaced by a task with the service's current spec. */
   public static boolean isDirty(State state, Service service, Task task) {
     return OutdatedTasks.isOutdated(state, service, task);
   }

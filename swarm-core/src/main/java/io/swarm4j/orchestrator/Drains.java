@@ -14,20 +14,24 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps account of drains: when each began, and when the tasks end that are still there. */
+/**
+ * Records on each draining node when its drain began, and triggers a callback when the drain times
+ * out.
+ */
 final class Drains {
   private final Consumer<NodeId> timedOut;
   private final Set<Deadline> planned = new HashSet<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   private record Deadline(NodeId node, Instant at) {}
 
   /**
-   * Knows of no drain yet.
+   * Creates the tracker.
    *
-   * @param timedOut hears of each node whose tasks have to end now
+   * @param timedOut called for each node whose drain has timed out, so that its remaining tasks
+   *     must be stopped
    */
   Drains(Consumer<NodeId> timedOut) {
     this.timedOut = timedOut;
@@ -42,7 +46,10 @@ final class Drains {
     planned.clear();
   }
 
-  /** Takes note that a node may be drained, or be so no more. */
+  /**
+   * Updates the drain record of a node to match its availability, and schedules the drain's
+   * timeout.
+   */
   void follow(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     if (node == null) {
@@ -63,7 +70,10 @@ final class Drains {
     }
   }
 
-  /** Whether the tasks that a drain has not moved yet have to end. */
+  /**
+   * Checks whether a drain has timed out, so that the tasks that are still on the node must be
+   * stopped.
+   */
   static boolean isOver(Control control, Drain drain) {
     return remaining(control, drain).compareTo(Duration.ZERO) <= 0;
   }

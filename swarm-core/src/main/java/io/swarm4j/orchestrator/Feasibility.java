@@ -14,17 +14,18 @@ import io.swarm4j.store.Transaction;
 import java.util.stream.Stream;
 
 /**
- * Finds out, before any task is touched, whether a roll-out can come to an end at all.
+ * Checks whether a roll-out can succeed at all, before any task is stopped.
  *
- * <p>It looks at what makes one impossible for certain: resources that others hold may become free,
- * those that no node has at all may not.
+ * <p>Only certain obstacles are reported. The check uses the total capacity of each node, because
+ * resources that other tasks have reserved may become free.
  */
 final class Feasibility {
   private Feasibility() {}
 
   /**
-   * Why no node can take a task of the current spec, so that to begin would only end tasks that
-   * run; empty if one can, or nothing runs.
+   * Returns the reason why no node can run a task of the current spec, in which case a roll-out
+   * would only stop running tasks. Returns an empty string if a node qualifies, if no task is
+   * running, or if the service is global.
    */
   static String obstacle(Transaction tx, Service service) {
     if (service.spec().mode().isGlobal() || eligible(tx, service.spec()) > 0) {
@@ -40,7 +41,10 @@ final class Feasibility {
     return "";
   }
 
-  /** Why a new task can never start beside the old one of its slot; empty if it can. */
+  /**
+   * Returns the reason why a new task can never start while the old task of its slot is running, or
+   * an empty string if it can.
+   */
   static String noRoomBeside(Transaction tx, Service service) {
     ServiceSpec spec = service.spec();
     boolean hostPorts =
@@ -60,7 +64,10 @@ final class Feasibility {
     return allowed(tx, spec).filter(node -> node.capacity().holds(reserved)).count();
   }
 
-  /** Active nodes that satisfy the placement. */
+  /**
+   * Returns the active nodes that are not down, satisfy the placement constraints, and qualify for
+   * the spec's image.
+   */
   private static Stream<Node> allowed(Transaction tx, ServiceSpec spec) {
     return tx.nodes().stream()
         .filter(node -> !node.mustBeEmpty())

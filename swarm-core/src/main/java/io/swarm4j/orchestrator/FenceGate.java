@@ -13,21 +13,28 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The gate that a fenced task passes before it is told to run: every earlier holder of its slot has
- * ended in the state.
+ * Prevents a fenced task from starting until all earlier tasks of its slot have terminated in the
+ * stored state. This ensures that a fenced slot never has two running tasks, but delays the
+ * replacement of a task on an unreachable node.
  *
- * <p>It asks nothing about nodes or times. A fenced task ends in the state only when its own
- * process has reported that, when its lease has run out at the dispatcher, or by an explicit force.
+ * <p>The gate has no state, and does not consider node status or timeouts. That is safe, because a
+ * fenced task terminates in the state only when its own process reports that, when its lease
+ * expires in the dispatcher, or when an operator forces it.
  */
 final class FenceGate {
   private FenceGate() {}
 
-  /** Whether a fenced task may run, whatever has become of its node. */
+  /**
+   * Checks whether a task is fenced and may still be running, regardless of the state of its node.
+   */
   static boolean mayHold(State state, Task task) {
     return task.holdsNode() && state.specOf(task).isFenced();
   }
 
-  /** The tasks that keep a waiting one from running; empty if it is not fenced. */
+  /**
+   * Returns the tasks that must terminate before {@code next} may start. The list is empty if
+   * {@code next} is not fenced.
+   */
   static List<Task> holdersBefore(Transaction tx, Task next) {
     return tx.specOf(next).isFenced()
         ? holders(tx, next.serviceId(), next.slot(), next.iteration())
@@ -35,8 +42,8 @@ final class FenceGate {
   }
 
   /**
-   * The tasks that may hold a fenced slot. Those that wait themselves do not, nor those of another
-   * run of a job that is still wanted.
+   * Returns the tasks that may still be running in a fenced slot. Excludes tasks that are
+   * themselves waiting to start, and active tasks of another run of the same job.
    */
   static List<Task> holders(Transaction tx, ServiceId service, SlotKey slot, int iteration) {
     List<Task> holders = new ArrayList<>(ofRemovedNamesakes(tx, service, slot));
@@ -52,8 +59,10 @@ final class FenceGate {
   }
 
   /**
-   * A fence also holds when its service is removed and created again: what remains of the slot. The
-   * slots of a worker of another kind, or with another number of shards, all count as the same.
+   * Returns the tasks that may still be running in the same slot of a removed service with the same
+   * name. Fencing thus also holds when a service is removed and created again. If the removed
+   * service was a different kind of worker, or had a different number of shards, the tasks of all
+   * its slots are considered.
    */
   static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
     Service service = tx.service(id);

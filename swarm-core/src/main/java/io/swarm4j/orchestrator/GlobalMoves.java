@@ -24,20 +24,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the tasks of global services on nodes that no longer meet the constraints, or lack the new
- * image. A task that serves keeps doing so while tasks on other nodes are starting to take its
- * place, for at most as long as a drain may take.
+ * Stops the tasks of global services on nodes that no longer satisfy the constraints or lack the
+ * new image. A ready task keeps running while tasks on other nodes are starting, but for no longer
+ * than the default drain timeout.
  */
 final class GlobalMoves {
   private final Map<ServiceId, Set<TaskId>> leaving = new LinkedHashMap<>();
 
-  /** Services of {@link #leaving} of which something has changed. */
+  /**
+   * The services in {@link #leaving} that must be checked again, because a relevant change has
+   * occurred.
+   */
   private final Set<ServiceId> changed = new LinkedHashSet<>();
 
-  /** Services of {@link #leaving} whose time runs, with the timer that ends it. */
+  /**
+   * The timeout timer of each service whose tasks in {@link #leaving} are waiting for tasks on
+   * other nodes to start.
+   */
   private final Map<ServiceId, Timer> limits = new LinkedHashMap<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   void begin(Control newControl) {
@@ -50,7 +56,10 @@ final class GlobalMoves {
     changed.clear();
   }
 
-  /** Has a task end on a node that its service does not allow: now, or when {@link #work} does. */
+  /**
+   * Removes a global task from a node that is no longer eligible. The task is stopped immediately
+   * if it is not ready or the move policy says so. Otherwise {@link #work} stops it later.
+   */
   void leave(Transaction tx, Service service, Task task) {
     if (!task.status().isReady()
         || MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
@@ -62,7 +71,7 @@ final class GlobalMoves {
     changed.add(service.id());
   }
 
-  /** Takes note of what may end a wait. */
+  /** Marks the services with leaving tasks for another check if the changes can affect them. */
   void follow(List<Change> changes) {
     if (leaving.isEmpty()) {
       return;
@@ -76,7 +85,10 @@ final class GlobalMoves {
     }
   }
 
-  /** Ends the tasks that need not wait; to be called when all nodes have their tasks. */
+  /**
+   * Stops the leaving tasks that no longer have to wait for tasks on other nodes. Must be called
+   * after the tasks for all eligible nodes have been created.
+   */
   void work(Transaction tx) {
     for (ServiceId id : changed) {
       Set<TaskId> tasks = leaving.getOrDefault(id, new LinkedHashSet<>());
@@ -103,8 +115,9 @@ final class GlobalMoves {
   }
 
   /**
-   * Whether a task on an allowed node is starting; while none serves there, one that waits counts,
-   * too, unless it waits for an address.
+   * Checks whether a task of the service is starting on an eligible node. If no task on an eligible
+   * node serves traffic yet, a task that is blocked also counts, unless it is waiting for an
+   * address.
    */
   private static boolean isArriving(State state, Service service) {
     boolean served = false;
@@ -143,7 +156,10 @@ final class GlobalMoves {
             || lacksNewImage(state, service.stable(), node, task));
   }
 
-  /** Whether a task runs another image than its service has now, and its node gets no such task. */
+  /**
+   * Checks whether the service's image has changed since a task was created, and the task's node
+   * does not qualify for the new image.
+   */
   static boolean lacksNewImage(State state, Service service, Node node, Task task) {
     return task.specVersion() != service.specVersion()
         && !state

@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Services with one task on every node that is neither drained nor down and satisfies the
- * constraints; a paused node keeps its task and gets no new one. So does a node that lacks the
- * image while another has it.
+ * Keeps one task of a global service on every node that satisfies the constraints and is neither
+ * drained nor down. A paused node keeps its task, but gets no new task. A node that lacks the image
+ * while another node has it also gets no new task.
+ *
+ * <p>This class derives its decisions from the state alone, and runs on the leader's loop as part
+ * of {@link ServiceOrchestrator}.
  */
 final class GlobalServices {
   private final RestartSupervisor restarts;
@@ -29,7 +32,10 @@ final class GlobalServices {
     this.lost = lost;
   }
 
-  /** Looks at every node; returns whether it could finish. */
+  /**
+   * Reconciles the service's slot on every node. Returns false if the transaction became full
+   * before all nodes were processed.
+   */
   boolean reconcile(Transaction tx, Service service) {
     Set<SlotKey> slots = new LinkedHashSet<>(tx.slotsOf(service.id()));
     tx.nodes().forEach(node -> slots.add(new SlotKey.OnNode(node.id())));
@@ -45,7 +51,7 @@ final class GlobalServices {
     return true;
   }
 
-  /** Brings one node's slot to what it should be. */
+  /** Creates, replaces or stops the service's task on one node, as needed. */
   void repair(Transaction tx, Service service, SlotKey.OnNode slot) {
     repair(tx, service, slot, new ImageNodes(tx.nodes(), service.spec().task()));
   }
@@ -95,7 +101,9 @@ final class GlobalServices {
     }
   }
 
-  /** Whether the last task ended by itself and the policy wants no successor. */
+  /**
+   * Checks whether the last task of a slot has exited and the restart policy allows no replacement.
+   */
   private boolean isFinal(Transaction tx, Service service, List<Task> tasks) {
     return !tasks.isEmpty() && restarts.isFinal(tx, service, Takeovers.last(tasks));
   }

@@ -15,8 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the tasks of {@link GuestServices} to the node of their container where the scheduler does
- * not, as if it is drained, and removes the services with that node.
+ * Manages the tasks of {@link GuestServices}, which represent containers that users have created
+ * directly on a node's engine. Such a container cannot move, so its task is assigned to its node
+ * even if the scheduler rejects that node, for example because the node is drained. The service is
+ * removed when its node is removed.
  */
 @Internal
 public final class GuestTasks implements Reconciler {
@@ -43,7 +45,8 @@ public final class GuestTasks implements Reconciler {
   private static boolean isRefused(Task task) {
     return task.state() == TaskState.PENDING
         && !task.status().err().isEmpty()
-        && task.scope().isEmpty(); // a tenant's label must not lead around its quota
+        // A tenant must not be able to bypass its quota by setting the guest label.
+        && task.scope().isEmpty();
   }
 
   private static void checkAll(Transaction tx) {

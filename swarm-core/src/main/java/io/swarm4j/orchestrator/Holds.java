@@ -14,20 +14,24 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What requests do to a {@link Hold}. They change the service alone, so that any manager can run
- * them; {@link Releases} starts and ends the tasks that follow from it.
+ * Implements the changes that requests make to a {@link Hold}, which keeps a release from replacing
+ * tasks until its jobs, canaries and approval are done.
+ *
+ * <p>These methods change only the service object, so they can run on any manager. {@link Releases}
+ * starts and stops the tasks on the leader.
  */
 final class Holds {
-  /** How the cause of a rollback begins that gives up a held release. */
+  /** The prefix of the status message of a rollback that aborts a held release. */
   static final String ABORTED = "release aborted";
 
   private Holds() {}
 
   /**
-   * The service with its current spec held.
+   * Returns a copy of the service whose current spec is held, starting with the stage that runs the
+   * release's jobs.
    *
-   * @param stable version of the spec that runs meanwhile; 0 for none
-   * @param lastChange the revision at which the service was changed before; see {@link
+   * @param stable the version of the spec that tasks run in the meantime, or 0 for a new service
+   * @param lastChange the revision of the service's previous change; see {@link
    *     ReleaseJobs#firstRuns}
    */
   static Service begun(Transaction tx, Service service, long stable, long lastChange) {
@@ -37,7 +41,10 @@ final class Holds {
     return underWay(tx, service.withHold(hold));
   }
 
-  /** Another attempt after a failure; jobs that have completed do not run again. */
+  /**
+   * Returns a copy of the service whose failed held release starts another attempt. Jobs that have
+   * already completed do not run again.
+   */
   static Service resumed(Transaction tx, Service service) {
     Hold hold = Objects.requireNonNull(service.hold());
     Map<String, Integer> runs = ReleaseJobs.firstRuns(tx, service, tx.revision());
@@ -52,13 +59,20 @@ final class Holds {
         new UpdateStatus(UpdateStatus.State.UPDATING, tx.now(), null, "release held"));
   }
 
-  /** The held service whose canaries have to run its current spec. */
+  /**
+   * Returns a copy of the service whose hold requires the canaries to run the current spec version.
+   * This causes existing canaries to be replaced.
+   */
   static Service renewed(Service service) {
     Hold hold = Objects.requireNonNull(service.hold());
     return with(service, hold, service.specVersion(), hold.promoted());
   }
 
-  /** The held service with a note that it is promoted. */
+  /**
+   * Returns a copy of the service whose held release is marked as promoted.
+   *
+   * @throws ConflictException if no release is held, or the held release has failed
+   */
   static Service promoted(Service service) {
     Hold hold = required(service, "promote");
     if (hold.stage() == Stage.FAILED) {
@@ -81,7 +95,12 @@ final class Holds {
             promoted));
   }
 
-  /** The hold that a request needs. */
+  /**
+   * Returns the hold of a service.
+   *
+   * @param verb the requested operation, for the error message
+   * @throws ConflictException if the service has no held release
+   */
   static Hold required(Service service, String verb) {
     Hold hold = service.hold();
     if (hold != null) {
@@ -99,8 +118,8 @@ final class Holds {
   }
 
   /**
-   * Whether a kept spec is of a release that asks to be held, and that was begun but never
-   * completed: a rollback to it must not skip its jobs and canaries.
+   * Checks whether a spec belongs to a release that requires a hold, and whose roll-out began but
+   * never completed. A rollback to such a spec must not skip its jobs and canaries.
    */
   static boolean wasNeverRolledOut(Service service, ServiceSpec spec) {
     if (!spec.effectiveUpdate().holdsReleases()) {

@@ -4,12 +4,15 @@ import io.swarm4j.model.JobSchedule;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the times at which a schedule wants a job to run. Thread-safe, deterministic. */
+/**
+ * Computes the times at which a job schedule is due. Implementations must be thread-safe and
+ * deterministic.
+ */
 public interface JobCalendar {
 
-  /** The first time after {@code instant}; null if there is none. */
+  /** Returns the first due time after {@code instant}, or null if there is none. */
   @Nullable Instant next(JobSchedule schedule, Instant instant);
 
-  /** The last time that is not after {@code instant}; null if there is none. */
+  /** Returns the last due time at or before {@code instant}, or null if there is none. */
   @Nullable Instant last(JobSchedule schedule, Instant instant);
 }

@@ -22,19 +22,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts runs of jobs when their schedule wants it, and ends those that take too long.
+ * Starts the runs of scheduled jobs when they are due, and stops runs that exceed their deadline.
  *
- * <p>A due time that the swarm notices within one minute is on time; earlier ones were missed, as
- * they are while there is no leader, and the schedule says what becomes of them.
+ * <p>A due time is on time if it is processed within one minute. Older due times count as missed,
+ * for example after a period without a leader, and the schedule's policy for missed runs decides
+ * whether they still run.
  *
- * <p>Timers run on the monotonic clock, and schedules on the wall clock, so the scheduler checks
- * twice a minute whether that has stepped. After a step back a schedule continues from the present,
- * and leaves out the due times whose runs it still knows.
+ * <p>Timers use the monotonic clock, but schedules use the wall clock, so this reconciler checks
+ * every 30 seconds whether the wall clock has jumped. After a jump backwards, a schedule continues
+ * from the current time and skips the due times whose runs are still in the job's history.
  */
 public final class JobScheduler implements Reconciler {
   private static final Duration ON_TIME = Duration.ofMinutes(1);
 
-  /** Most due times that are made up for, so that a schedule cannot run wild after a long pause. */
+  /**
+   * The maximum number of missed or queued runs of a job. The limit prevents a flood of runs after
+   * a long outage.
+   */
   private static final int MAX_MISSED = 100;
 
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(30);
@@ -47,7 +51,7 @@ public final class JobScheduler implements Reconciler {
 
   private boolean checksClock;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   private record Deadline(ServiceId service, int iteration) {}
@@ -134,13 +138,19 @@ public final class JobScheduler implements Reconciler {
     planClockCheck();
   }
 
-  /** Whether a schedule has been where the clock is not yet, because that was wrong or is. */
+  /**
+   * Checks whether a job's schedule has been processed up to a time that is more than a minute in
+   * the future. This means that the clock was wrong earlier, or is wrong now.
+   */
   private static boolean isAhead(Transaction tx, Service service) {
     Instant upTo = JobWrites.status(tx, service).scheduledUpTo();
     return upTo != null && upTo.isAfter(tx.now().plus(ON_TIME));
   }
 
-  /** A new leader has the swarm's time once most managers have told theirs, or are down. */
+  /**
+   * Checks whether the leader's clock can be trusted for schedules. A new leader knows the swarm's
+   * time once a majority of the managers has either reported its clock or been found unreachable.
+   */
   private static boolean knowsTheTime(Transaction tx) {
     List<Node> managers =
         tx.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).toList();
@@ -149,7 +159,7 @@ public final class JobScheduler implements Reconciler {
     return managers.size() < 2 || unheard * 2 < managers.size();
   }
 
-  /** Starts what had to wait for the end of another run. */
+  /** Starts the oldest queued run of a job, if the job's concurrency limit now allows it. */
   private static Service makeUp(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
     if (status.waiting().isEmpty() || !JobWrites.mayStart(service)) {
@@ -189,7 +199,10 @@ public final class JobScheduler implements Reconciler {
     check(tx, present);
   }
 
-  /** The latest of the due times after {@code upTo}, in order. */
+  /**
+   * Returns the due times after {@code upTo} and up to {@code now}, in ascending order. Only the
+   * latest {@link #MAX_MISSED} are returned.
+   */
   private List<Instant> dues(JobSchedule schedule, Instant upTo, Instant now) {
     ArrayDeque<Instant> dues = new ArrayDeque<>();
     Instant due = calendar.last(schedule, now);
@@ -203,7 +216,8 @@ public final class JobScheduler implements Reconciler {
   private static List<Instant> wanted(JobSchedule schedule, List<Instant> dues, boolean onTime) {
     int last = dues.size() - 1;
     if (schedule.concurrency() == Concurrency.REPLACE && last > 0) {
-      return wanted(schedule, dues.subList(last, last + 1), onTime); // it would replace the others
+      // The last run would replace the earlier runs anyway.
+      return wanted(schedule, dues.subList(last, last + 1), onTime);
     }
     return switch (schedule.missedRuns()) {
       case SKIP -> onTime ? dues.subList(last, last + 1) : List.of();

@@ -19,13 +19,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services whose tasks run to completion.
+ * Creates and replaces the tasks of jobs, which are services whose tasks run to completion.
  *
- * <p>A run of a replicated job has one slot for each completion, and tasks in as many of them at a
- * time as may run at once; a run of a global job has one slot on each node that is ready, active
- * and satisfies the constraints. One that runs at once resumes, though it was over, where a node
- * becomes so later. A task that fails is replaced in its slot under the restart policy; a slot that
- * gets no successor has failed for good, and with it the run, once nothing else of it is active.
+ * <p>A run of a replicated job has one slot for each required completion, and fills at most {@code
+ * maxConcurrent} slots at a time. A run of a global job has one slot on each node that is ready,
+ * active and satisfies the constraints. If a global job runs on deployment, its finished run is
+ * reopened when another node becomes eligible.
+ *
+ * <p>A failed task is replaced in its slot according to the restart policy. If the policy allows no
+ * replacement, the slot has failed permanently, and the run fails once its other tasks have
+ * finished.
+ *
+ * <p>This class keeps no state, and examines all slots of the active runs on each call. It runs on
+ * the leader's loop as part of {@link ServiceOrchestrator}.
  */
 final class JobServices {
   private static final Reason DONE = new Reason.Stopped("another task has completed its slot");
@@ -38,7 +44,10 @@ final class JobServices {
     this.lost = lost;
   }
 
-  /** Brings all runs further; returns whether it could finish. */
+  /**
+   * Advances all active runs of a job. Returns false if the transaction became full before all work
+   * was done.
+   */
   boolean reconcile(Transaction tx, Service service) {
     Service present = welcome(tx, takeNotice(tx, service));
     for (JobRun run : JobWrites.status(tx, present).active()) {
@@ -55,7 +64,8 @@ final class JobServices {
   }
 
   /**
-   * A job that runs at once begins anew when its spec has changed; the others finish their runs.
+   * Handles a change of the job's spec. A job that runs on deployment cancels its active runs and
+   * starts a new run. Other jobs let their active runs finish.
    */
   private static Service takeNotice(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
@@ -69,7 +79,8 @@ final class JobServices {
     for (JobRun old : status.active()) {
       noticed = JobWrites.end(tx, noticed, old, JobRun.State.CANCELLED, "the spec has changed");
     }
-    boolean keepsEnded = service.spec().mode() instanceof ServiceMode.ReplicatedJob; // as in Docker
+    // Docker keeps the terminated tasks of a replicated job.
+    boolean keepsEnded = service.spec().mode() instanceof ServiceMode.ReplicatedJob;
     for (Task task : tx.tasksOf(service.id())) {
       if (!keepsEnded || !task.state().isTerminal()) {
         TaskWrites.remove(tx, task, "belongs to an earlier run");
@@ -78,7 +89,10 @@ final class JobServices {
     return JobWrites.start(tx, noticed, null, Map.of());
   }
 
-  /** A run that was to reach every node continues when there is another one. */
+  /**
+   * Reopens the finished run of a global job that runs on deployment, if an eligible node has not
+   * run the job yet.
+   */
   private Service welcome(Transaction tx, Service service) {
     JobRun last = JobWrites.status(tx, service).latest();
     if (!(service.spec().mode() instanceof ServiceMode.GlobalJob)
@@ -92,12 +106,15 @@ final class JobServices {
     return more ? JobWrites.resume(tx, service, last) : service;
   }
 
-  /** How the slots of a run are. */
+  /** Summarizes the state of the slots of one job run. */
   private static final class Slots {
     private final List<SlotKey> empty = new ArrayList<>();
     private final List<Task> ended = new ArrayList<>();
 
-    /** Those whose slot is complete: by one that was given up, since its node was out of reach. */
+    /**
+     * The active tasks whose slot another task has already completed. This happens when a task
+     * completes after it was given up because its node was unreachable.
+     */
     private final List<Task> superfluous = new ArrayList<>();
 
     private int complete;
@@ -186,18 +203,27 @@ final class JobServices {
     return task.state().isTerminal() ? !restarts.waits(task) : LostNodes.holds(tx, task);
   }
 
-  /** Whether a node that a task had to leave is there again. */
+  /**
+   * Checks whether the slot of a global job may get a new task, because its last task did not fail
+   * on its own and the node is eligible again.
+   */
   private static boolean mayTryAgain(Transaction tx, Service service, Task last) {
     Node node = last.nodeId() == null ? null : tx.node(last.nodeId());
     return leftItsNode(last) && node != null && isEligible(service, node);
   }
 
-  /** Whether a task that is bound to its node was told to end rather than failed. */
+  /**
+   * Checks whether a task of a global job was stopped or lost with its node, as opposed to failing
+   * on its own.
+   */
   private static boolean leftItsNode(Task last) {
     return last.slot() instanceof SlotKey.OnNode && !TaskEnds.isOwnFailure(last);
   }
 
-  /** Returns whether all is done, rather than cut short because the transaction is full. */
+  /**
+   * Stops superfluous tasks, replaces terminated or lost tasks, and fills empty slots. Returns
+   * false if the transaction became full before all work was done.
+   */
   private boolean fill(Transaction tx, Service service, JobRun run, Slots slots) {
     while (!slots.superfluous.isEmpty()) {
       if (tx.isFull()) {

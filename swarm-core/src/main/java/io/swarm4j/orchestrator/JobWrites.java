@@ -21,17 +21,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The ways in which runs of a job begin and end. */
+/** Provides the state changes that start, skip, reopen and finish the runs of a job. */
 public final class JobWrites {
   private JobWrites() {}
 
-  /** The job's status; one without runs if there is none yet. */
+  /** Returns the status of a job, or an empty status if none is stored yet. */
   static JobStatus status(Transaction tx, Service service) {
     JobStatus status = service.job();
     return status != null ? status : new JobStatus(0, tx.now(), 0, null, List.of(), List.of());
   }
 
-  /** Whether another run may begin beside the active ones. */
+  /** Checks whether the job's concurrency settings allow another run to start now. */
   public static boolean mayStart(Service service) {
     return service.job() == null
         || service.job().active().size()
@@ -46,10 +46,11 @@ public final class JobWrites {
   }
 
   /**
-   * Begins a run, and ends the active one where the job's concurrency says so.
+   * Starts a new run of a job. If the job's concurrency policy is {@code REPLACE}, cancels the
+   * active runs first.
    *
-   * @param due when the schedule wanted it; null if no schedule did
-   * @return the service as stored
+   * @param due the scheduled time of the run, or null if the run was not started by a schedule
+   * @return the stored service
    */
   public static Service start(
       Transaction tx, Service service, @Nullable Instant due, Map<String, String> parameters) {
@@ -75,7 +76,10 @@ public final class JobWrites {
     return tx.put(present.withJob(next.withRuns(kept(tx, present, next.runs()))));
   }
 
-  /** The first number of a row of slots that no other run uses. */
+  /**
+   * Returns the first number of a range of slots that no other run of a replicated job uses, or 0
+   * for a global job.
+   */
   private static int freeSlots(Transaction tx, Service service, JobStatus status) {
     if (!(service.spec().mode() instanceof ServiceMode.ReplicatedJob mode)) {
       return 0;
@@ -89,13 +93,20 @@ public final class JobWrites {
     return first;
   }
 
-  /** Of runs that may overlap, none needs to wait until a cancelled one has left its slot. */
+  /**
+   * Checks whether a new run should avoid a slot, because a task of an earlier run is still
+   * stopping there. This applies only to jobs that allow concurrent runs, whose new runs should not
+   * have to wait for a cancelled run.
+   */
   private static boolean isStillUsed(Transaction tx, Service service, int slot) {
     return service.spec().effectiveJob().concurrentRuns() > 1
         && !PendingStarts.endingIn(tx, service.id(), new SlotKey.Numbered(slot)).isEmpty();
   }
 
-  /** Forgets the oldest runs that are over, with their tasks. */
+  /**
+   * Returns the runs that remain in the job's history, and removes the tasks of the older finished
+   * runs.
+   */
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
     JobPolicy policy = service.spec().effectiveJob();
     int limit = policy.keepRuns();
@@ -120,8 +131,9 @@ public final class JobWrites {
   }
 
   /**
-   * Runs that overlap are kept by their end, and never fewer than may end at once: a caller has to
-   * see the end of a long run, however many short ones began after it.
+   * Returns the most recently finished runs of a job that allows concurrent runs. They are ordered
+   * by end time, and at least as many are kept as can finish at once. A caller can thus see the
+   * result of a long run, however many short runs started after it.
    */
   private static Set<JobRun> endedLast(List<JobRun> runs, JobPolicy policy) {
     return runs.stream()
@@ -132,7 +144,7 @@ public final class JobWrites {
         .collect(Collectors.toSet());
   }
 
-  /** Notes that a due time passed without a run. */
+  /** Records in the job's history that a scheduled run was skipped. */
   static Service skip(Transaction tx, Service service, Instant due, String why) {
     JobRun skipped =
         new JobRun(
@@ -149,7 +161,7 @@ public final class JobWrites {
     return tx.put(service.withJob(next.withRuns(kept(tx, service, next.runs()))));
   }
 
-  /** Resumes a run that was over; its deadline counts from now. */
+  /** Reopens a finished run, and restarts its deadline from the current time. */
   static Service resume(Transaction tx, Service service, JobRun run) {
     JobStatus status = status(tx, service);
     JobRun again =
@@ -169,9 +181,9 @@ public final class JobWrites {
   }
 
   /**
-   * Ends a run with all its tasks that have not ended.
+   * Finishes a run with the given state, and stops its tasks that have not terminated.
    *
-   * @return the service as stored
+   * @return the stored service
    */
   public static Service end(
       Transaction tx, Service service, JobRun run, JobRun.State how, String why) {

@@ -10,33 +10,48 @@ import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.VolumeHomes;
 import org.jspecify.annotations.Nullable;
 
-/** Where the tasks of a slot have left data in volumes that only one node has. */
+/**
+ * Finds the node on which the tasks of a slot have left data in node-local volumes. That node is
+ * called the slot's home.
+ */
 @Internal
 public final class LocalData {
   private LocalData() {}
 
-  /** The component that keeps the stored volumes; it must run before those that create tasks. */
+  /**
+   * Creates the reconciler that maintains the stored volumes. It must run before the reconcilers
+   * that create tasks.
+   */
   public static Reconciler keeper(RestartSupervisor restarts) {
     return new VolumeKeeper(restarts);
   }
 
-  /** Whether tasks of a service keep data on their node. */
+  /** Checks whether the tasks of a spec mount a volume whose data stays on their node. */
   public static boolean isKept(ServiceSpec spec) {
     return VolumeHomes.isKept(spec);
   }
 
-  /** The node that has the data of a slot; null if there is none, or it is gone. */
+  /**
+   * Returns the node that has the volume data of a slot, or null if the slot has no data or that
+   * node was removed.
+   */
   public static @Nullable NodeId home(State state, ServiceId service, SlotKey slot) {
     return VolumeHomes.home(state, service, slot);
   }
 
-  /** The same if the next task may run nowhere else. */
+  /**
+   * Returns the node that has the volume data of a slot if the slot's next task must run on that
+   * node. Otherwise returns null.
+   */
   public static @Nullable NodeId onlyHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
     return VolumeHomes.onlyHome(state, service, spec, slot);
   }
 
-  /** What keeps a task on a node, such as {@code volume data of db.1 is on node w1}. */
+  /**
+   * Returns a message that explains why a task is bound to a node, such as {@code volume data of
+   * db.1 is on node w1}.
+   */
   public static String text(State state, Task task, String hostname) {
     return VolumeHomes.text(state, task, hostname);
   }

@@ -28,11 +28,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when tasks leave a node that is drained, down or gone: at once, later or never, as their
- * service's {@link DisconnectPolicy} says, and not too many at a time.
+ * Decides when the tasks of a drained, down or removed node are replaced. For a node that is down,
+ * the service's {@link DisconnectPolicy} chooses between immediately, after a delay and never. The
+ * cluster's storm limit caps the number of simultaneous replacements.
  */
 final class LostNodes {
-  /** How long a moved task that does not come to run counts against the limit of a storm. */
+  /**
+   * The longest time for which a replacement task that has not started running counts against the
+   * cluster's limit of simultaneous replacements.
+   */
   private static final Duration MAX_MOVE = Duration.ofMinutes(1);
 
   private final Consumer<NodeId> recheck;
@@ -41,15 +45,15 @@ final class LostNodes {
   private final Set<Due> planned = new HashSet<>();
   private int limit;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   private record Due(NodeId node, Instant at) {}
 
   /**
-   * Knows of no node yet.
+   * Creates the tracker.
    *
-   * @param recheck asks to look at all tasks of a node once more
+   * @param recheck called with a node whose tasks must be evaluated again
    */
   LostNodes(Consumer<NodeId> recheck) {
     this.recheck = recheck;
@@ -65,7 +69,10 @@ final class LostNodes {
     planned.clear();
   }
 
-  /** Follows tasks on the move; tasks that waited for them may move now. */
+  /**
+   * Stops tracking the replacement tasks that are no longer starting, and rechecks the nodes whose
+   * tasks were delayed by the limit of simultaneous replacements.
+   */
   void reconcile(List<Change> changes, Transaction tx) {
     limit = 0;
     if (moving.isEmpty()) {
@@ -94,7 +101,9 @@ final class LostNodes {
     }
   }
 
-  /** Whether a task is on a node that it may have to leave. */
+  /**
+   * Checks whether a task may have to leave its node, because the node is drained, down or removed.
+   */
   static boolean holds(Transaction tx, Task task) {
     if (task.nodeId() == null) {
       return false;
@@ -106,14 +115,14 @@ final class LostNodes {
             && !GuestServices.isGuest(tx.specOf(task)));
   }
 
-  /** Whether a task's node is known to be out of reach. */
+  /** Checks whether the status of a task says that its node was lost. */
   static boolean isCutOff(Task task) {
     return task.status().reason() instanceof Reason.NodeLost;
   }
 
   /**
-   * Whether a task has to leave its node now. If it has to later, or may stay, this is noted at the
-   * task and, as far as need be, looked at again in time.
+   * Checks whether a task must leave its drained, down or removed node now. If not, records the
+   * reason in the task's status, and arranges another check if the task is to be replaced later.
    */
   boolean mustGo(Transaction tx, Service service, Task task, NodeId id) {
     Node node = tx.node(id);
@@ -184,7 +193,7 @@ final class LostNodes {
     return wanted;
   }
 
-  /** How many tasks of a service run at a time. */
+  /** Returns the number of tasks that a service with the given mode runs at the same time. */
   private static long wantedTasks(ServiceMode mode, long nodes) {
     if (mode instanceof ServiceMode.Replicated replicated) {
       return replicated.replicas();
@@ -192,7 +201,9 @@ final class LostNodes {
     return mode instanceof ServiceMode.ReplicatedJob job ? job.maxConcurrent() : nodes;
   }
 
-  /** Takes note of the task that was made in place of one on {@code node}. */
+  /**
+   * Counts the replacement of a task on a down node against the limit of simultaneous replacements.
+   */
   void moves(Transaction tx, NodeId node, @Nullable Task successor) {
     Node from = tx.node(node);
     if (successor != null && from != null && from.status().state() == NodeState.DOWN) {
@@ -208,7 +219,10 @@ final class LostNodes {
     }
   }
 
-  /** Takes note of the task that was made to stand in for one on {@code node}. */
+  /**
+   * Records that {@code standIn} temporarily replaces a task on an unreachable node. The stand-in
+   * counts against the limit of simultaneous replacements.
+   */
   void standsIn(Transaction tx, Task task, NodeId node, Task standIn) {
     moves(tx, node, standIn);
     Node from = tx.node(node);
@@ -218,8 +232,8 @@ final class LostNodes {
   }
 
   /**
-   * Whether the task on the lost node is to keep running if the node returns, beside its
-   * replacement.
+   * Checks whether a task on a down node should be kept although it gets a replacement, so that the
+   * original task continues if the node returns.
    */
   static boolean survives(Transaction tx, Service service, NodeId id) {
     Node node = tx.node(id);
@@ -234,7 +248,7 @@ final class LostNodes {
         && later.onReturn() == Survivor.ORIGINAL;
   }
 
-  /** Why a task must leave its node. */
+  /** Returns the reason to record for a task that must leave a removed, drained or down node. */
   static Reason reason(@Nullable Node node, NodeId id) {
     if (node == null) {
       return new Reason.NodeLost(id, "node was removed");

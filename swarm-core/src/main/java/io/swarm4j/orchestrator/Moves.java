@@ -33,35 +33,45 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves tasks away from nodes that they have to leave: each one that does its work gets a successor
- * elsewhere, which takes over when it is ready. A service moves no more tasks at a time than its
- * {@link MovePolicy} allows.
+ * Moves tasks to other nodes for drains, placement changes and rebalancing. Each ready task gets a
+ * successor on another node, and stops only when that successor can take over. The service's {@link
+ * MovePolicy} limits how many tasks move at the same time.
  *
- * <p>A task stays where it is as long as its successor finds no place or fails; once the drain of
- * its node has timed out, it ends all the same.
+ * <p>Moves favor availability over speed. A task stays on its node as long as its successor cannot
+ * be scheduled or keeps failing, but it is stopped anyway when the drain of its node times out.
+ *
+ * <p>This class owns the queue of tasks that wait to move and the set of moves in progress. A new
+ * leader rebuilds both from the state. It runs on the leader's loop as part of {@link
+ * RestartSupervisor}.
  */
 final class Moves {
-  /** Time after which a successor that has failed is followed by another one. */
+  /** The delay before a move is tried again after the new task has failed. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   private final RestartSupervisor restarts;
 
-  /** Tasks that have to leave and have no successor yet, in the order in which that was noted. */
+  /**
+   * The tasks that must move but have no successor yet, by service and in the order in which they
+   * were queued.
+   */
   private final Map<ServiceId, Map<TaskId, Departure>> leaving = new LinkedHashMap<>();
 
-  /** Successors that have not taken over yet, or do not do their work yet. */
+  /**
+   * The new tasks of the moves in progress, by service. A move is in progress until its new task
+   * has taken over and serves traffic.
+   */
   private final Map<ServiceId, Set<TaskId>> underWay = new LinkedHashMap<>();
 
-  /** Tasks whose successors have failed, and that wait for their time to get another one. */
+  /** The tasks whose successor has failed, and that are waiting for the retry delay to pass. */
   private final Set<TaskId> retries = new HashSet<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   /**
-   * Why a task has to leave its node.
+   * The reason why a task must leave its node.
    *
-   * @param to the only node that it may move to; null for any
+   * @param to the only node to which the task may move, or null for any node
    */
   record Departure(Cause cause, String detail, @Nullable NodeId to) {
     Departure(Cause cause, String detail) {
@@ -87,7 +97,7 @@ final class Moves {
     retries.clear();
   }
 
-  /** Takes note of a move that an earlier leader has begun. */
+  /** Resumes tracking a move that an earlier leader started. */
   void recall(State state, Task successor) {
     Takeover takeover = successor.takeover();
     if (takeover == null || !takeover.isMove()) {
@@ -107,7 +117,10 @@ final class Moves {
     limitStay(successor);
   }
 
-  /** A task waits only so long for its successor; a drain has a time limit of its own. */
+  /**
+   * Schedules the timeout of a move. Moves for a drain are skipped, because the drain has its own
+   * timeout.
+   */
   private void limitStay(Task successor) {
     Takeover takeover = successor.takeover();
     if (takeover != null && takeover.cause() != Cause.DRAIN) {
@@ -118,8 +131,8 @@ final class Moves {
   }
 
   /**
-   * The task before a successor has waited long enough: it ends if it is no longer allowed on its
-   * node, and stays if it was to move for the sake of balance.
+   * Handles the timeout of a move. If the old task is no longer allowed on its node, it is stopped.
+   * If the move was for rebalancing, the old task stays and the rebalancing ends.
    */
   private static void timedOut(Transaction tx, TaskId id) {
     Task successor = tx.task(id);
@@ -135,7 +148,10 @@ final class Moves {
     }
   }
 
-  /** The other tasks of its service would each wait as long, one after the other. */
+  /**
+   * Removes a successor that did not take over in time, and ends the whole rebalancing. Otherwise
+   * the service's other tasks would each run into the same timeout, one after another.
+   */
   private static void giveUpRebalancing(Transaction tx, Task successor) {
     String err = Disclosure.summary(successor.status()).err();
     String why =
@@ -149,7 +165,11 @@ final class Moves {
     }
   }
 
-  /** One without a place holds up no other. */
+  /**
+   * Checks whether the move to a successor is still in progress, and so counts against the
+   * service's limit of parallel moves. A successor that no node accepts does not count, so that it
+   * does not block other moves.
+   */
   private static boolean isUnderWay(State state, @Nullable Task successor) {
     return successor != null
         && successor.isDesiredAlive()
@@ -159,15 +179,16 @@ final class Moves {
   }
 
   /**
-   * Has a task leave its node: at once if it does not do its work or its service wants no delay,
-   * otherwise in its turn.
+   * Moves a task off its node. The task is replaced immediately if it is not ready (except for
+   * rebalancing), if the move policy says so, or if the drain has timed out. Otherwise it is queued
+   * for a gradual move.
    */
   void leave(Transaction tx, Service service, Task task, Departure departure) {
     if (mustGoNow(tx, service, task, departure)) {
       Takeover takeover = departure.from(task, UpdateOrder.STOP_FIRST);
       Reason why =
           task.status().reason() instanceof Reason.NodeLost gone && isConnected(tx, task)
-              ? gone // it has ended with a previous incarnation of its node
+              ? gone // The task was already lost when its node restarted.
               : Takeovers.reason(takeover);
       restarts.restart(tx, service, task, why, Takeovers.error(takeover));
       return;
@@ -191,13 +212,16 @@ final class Moves {
     return node != null && node.status().state() == Node.NodeState.READY;
   }
 
-  /** Whether a task has no successor, and need not wait for the time of another one. */
+  /**
+   * Checks whether a move of the task may start, which requires that the task has no successor and
+   * is not waiting for a retry.
+   */
   boolean mayBegin(State state, Task task) {
 
     return !Takeovers.hasSuccessor(state, task) && !retries.contains(task.id());
   }
 
-  /** Whether a task has a successor, or gets one in its turn. */
+  /** Checks whether a task has a successor or is queued for a move. */
   boolean isMoving(State state, Task task) {
     return leaving.getOrDefault(task.serviceId(), Map.of()).containsKey(task.id())
         || Takeovers.hasSuccessor(state, task);
@@ -218,7 +242,10 @@ final class Moves {
             || (drain != null && Drains.isOver(control, drain)));
   }
 
-  /** Follows successors and nodes, and begins with further moves where there is leave for them. */
+  /**
+   * Retries or cancels moves in response to changes of tasks, nodes and the cluster. Then starts as
+   * many queued moves as the services' limits allow.
+   */
   void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.latest() instanceof Task task) {
@@ -275,7 +302,10 @@ final class Moves {
     }
   }
 
-  /** A successor has ended, so that those before it need another one. */
+  /**
+   * Schedules another attempt to move the tasks whose successor has terminated or was stopped.
+   * Moves for rebalancing are not retried.
+   */
   private void ended(Transaction tx, Task successor, Takeover takeover) {
     if (takeover.cause() == Cause.REBALANCE) {
       return;
@@ -303,7 +333,10 @@ final class Moves {
     }
   }
 
-  /** Ends moves from a node that its tasks need not leave any more. */
+  /**
+   * Cancels the moves away from a node that are no longer necessary, for example because its drain
+   * was cancelled.
+   */
   private static void cancelNeedless(Transaction tx, Node node) {
     for (Task task : tx.tasksOn(node.id())) {
       Service service = task.isDesiredAlive() ? tx.service(task.serviceId()) : null;
@@ -322,7 +355,7 @@ final class Moves {
   private static boolean isCalledFor(State state, Service service, Task task, Cause cause) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     if (node == null) {
-      return false; // the replacement of lost tasks sees to it
+      return false; // The tasks of a removed node are replaced as lost tasks instead.
     }
     return switch (cause) {
       case DRAIN -> node.spec().availability() == Availability.DRAIN;
@@ -334,7 +367,7 @@ final class Moves {
     };
   }
 
-  /** Begins with as many moves of a service as may be under way. */
+  /** Starts queued moves of a service, up to its limit of parallel moves. */
   private void advance(Transaction tx, Service service) {
     Map<TaskId, Departure> waiting = leaving.get(service.id());
     if (waiting == null) {
@@ -364,7 +397,11 @@ final class Moves {
     }
   }
 
-  /** Where none may be missing, all wait together for the time at which they have to go. */
+  /**
+   * Returns the maximum number of parallel moves of a service. There is no limit if the service
+   * stops old tasks first and allows no task to be missing. None of its moves can then finish, so
+   * all wait for their timeout together.
+   */
   private static int mostMoves(Service service, MovePolicy policy, int wanted) {
     boolean stuck =
         policy.maxMissing().of(wanted) == 0
@@ -386,7 +423,8 @@ final class Moves {
 
   private Task begin(Transaction tx, Service present, Task task, Departure departure) {
     Service service = ServiceWrites.forSuccessorOf(tx, present, task);
-    UpdateOrder order = // the stable release of a hold may be fenced though the current one is not
+    // While a release is held, the stable spec can be fenced even if the new spec is not.
+    UpdateOrder order =
         service.spec().isFenced()
             ? UpdateOrder.STOP_FIRST
             : present.spec().effectiveUpdate().order();

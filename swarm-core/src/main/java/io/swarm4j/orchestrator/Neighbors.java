@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells whether the rules of a service towards other tasks allow a node for one more task.
+ * Checks whether a node satisfies the required affinity and topology rules of a service for one
+ * more task.
  *
- * <p>Tasks are counted once for all nodes: the state must not change between two questions.
+ * <p>Task counts are cached across calls, so the state must not change while an instance is in use.
  */
 final class Neighbors {
   private final State state;
@@ -27,10 +28,16 @@ final class Neighbors {
   private final Map<Census, Map<String, Integer>> counted = new HashMap<>();
   private final Map<Floor, Integer> least = new HashMap<>();
 
-  /** Tasks of a service on the nodes of each value of an attribute, if some were gone. */
+  /**
+   * The cache key for the task counts of a service by the values of a node attribute, excluding the
+   * tasks in {@code gone}.
+   */
   private record Census(ServiceId service, String attribute, Set<TaskId> gone) {}
 
-  /** Fewest tasks of the service on the nodes of one value where it may run. */
+  /**
+   * The cache key for the lowest task count among the eligible values of a topology limit's
+   * attribute, excluding the tasks in {@code gone}.
+   */
   private record Floor(TopologyLimit limit, Set<TaskId> gone) {}
 
   Neighbors(State state, Service service) {
@@ -39,7 +46,10 @@ final class Neighbors {
     this.placement = service.spec().task().placement();
   }
 
-  /** Whether all that must hold does if some tasks are gone. */
+  /**
+   * Checks whether all required rules allow another task on the node, assuming that the tasks in
+   * {@code gone} have stopped.
+   */
   boolean allow(Node node, Set<TaskId> gone) {
     if (!placement.hasRules()) {
       return true;
@@ -85,7 +95,10 @@ final class Neighbors {
                 .orElse(0));
   }
 
-  /** Tasks on the nodes that share an attribute's value. */
+  /**
+   * Returns the number of tasks of {@code other} on all nodes that have the same attribute value as
+   * {@code node}.
+   */
   private int around(Service other, String attribute, Node node, Set<TaskId> gone) {
     return byValue(other, attribute, gone).getOrDefault(NodeAttribute.of(attribute).on(node), 0);
   }

@@ -14,22 +14,23 @@ import io.swarm4j.store.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the first record of a task. */
+/** Creates new tasks and writes them to the transaction. */
 final class NewTasks {
   private NewTasks() {}
 
   /**
-   * A task that shall run, or complete if its service is a job: at once, or as soon as the services
-   * are there that it depends on.
+   * Creates a task that starts as soon as possible. The task waits only for the services that it
+   * depends on and, if it is fenced, for the earlier tasks of its slot.
    */
   static Task create(Control control, Transaction tx, Service service, SlotKey slot) {
     return create(control, tx, service, slot, 0);
   }
 
   /**
-   * The same for a run of a job.
+   * Creates a task for a run of a job. The task starts as soon as its dependencies and, if it is
+   * fenced, the earlier tasks of its slot allow.
    *
-   * @param iteration number of the run; 0 if the service is no job
+   * @param iteration the number of the run, or 0 if the service is not a job
    */
   static Task create(
       Control control, Transaction tx, Service service, SlotKey slot, int iteration) {
@@ -38,9 +39,10 @@ final class NewTasks {
   }
 
   /**
-   * A task that is made ready and waits, for the given reason, to be told to run.
+   * Creates a task that its node prepares but does not start until the leader releases it.
    *
-   * @param iteration number of the run; 0 if the service is no job
+   * @param iteration the number of the job run, or 0 if the service is not a job
+   * @param reason the reason for waiting, which is shown in the task's status
    */
   static Task createWaiting(
       Control control,
@@ -54,10 +56,11 @@ final class NewTasks {
   }
 
   /**
-   * A task that takes over from a living one of its slot: it is made ready and waits for the end of
-   * that or, if it starts first, runs beside it.
+   * Creates a task that takes over from a running task of the same slot. With the order
+   * start-first, the new task starts alongside the old task. Otherwise it is prepared and waits for
+   * the old task to stop.
    *
-   * @param node where it is to run; null for any
+   * @param node the node on which the task must run, or null for any node
    */
   static Task createSuccessor(
       Control control,
@@ -73,7 +76,7 @@ final class NewTasks {
     return put(control, tx, service, last.slot(), 0, start, takeover, node);
   }
 
-  /** How far a new task may go at once, and why no further. */
+  /** The initial desired state of a new task and, if the task must not start yet, the reason. */
   private record Start(TaskState desired, @Nullable Reason held, String err) {}
 
   private static Start start(Transaction tx, Service service, SlotKey slot, int iteration) {

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the tasks of a node take of it. */
+/**
+ * The CPU, memory and host ports that the tasks on a node reserve, and the number of tasks of each
+ * service there.
+ */
 public final class NodeLoad {
   private long cpus;
   private long memory;
@@ -26,12 +29,12 @@ public final class NodeLoad {
 
   private NodeLoad() {}
 
-  /** What all tasks take that are on a node. */
+  /** Computes the load of all tasks on a node. */
   public static NodeLoad of(State state, NodeId node) {
     return without(state, node, Set.of());
   }
 
-  /** The same as if some tasks were gone. */
+  /** Computes the load of a node as if the tasks in {@code gone} had stopped. */
   public static NodeLoad without(State state, NodeId node, Set<TaskId> gone) {
     NodeLoad load = new NodeLoad();
     for (Task task : state.tasksOn(node)) {
@@ -42,7 +45,10 @@ public final class NodeLoad {
     return load;
   }
 
-  /** Whether a task takes anything of its node. */
+  /**
+   * Checks whether a task counts towards the load of its node. A task that waits to inherit the
+   * resources of its predecessor on the same node does not count.
+   */
   public static boolean takesRoom(Task task) {
     return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED) && !task.waitsForRoom();
   }
@@ -57,7 +63,10 @@ public final class NodeLoad {
     }
   }
 
-  /** The ports that each task of a service takes of its node, as {@code protocol/number}. */
+  /**
+   * Returns the host-mode ports that each task of a spec occupies on its node, as {@code
+   * protocol/number}.
+   */
   public static List<String> hostPorts(ServiceSpec spec) {
     return spec.endpoint().ports().stream()
         .filter(port -> port.publishMode() == PublishMode.HOST && port.published() != 0)
@@ -65,17 +74,20 @@ public final class NodeLoad {
         .toList();
   }
 
-  /** Tasks of a service that shall live. */
+  /** Returns the number of the service's tasks on the node that have not been ordered to stop. */
   public int tasksOf(ServiceId service) {
     return perService.getOrDefault(service, 0);
   }
 
-  /** Whether the tasks reserve more than there is. */
+  /** Checks whether the tasks reserve more CPU or memory than {@code total}. */
   public boolean exceeds(Resources total) {
     return cpus > total.nanoCpus() || memory > total.memoryBytes();
   }
 
-  /** Whether one more task of a service fits, as far as resources, ports and its limit go. */
+  /**
+   * Checks whether one more task of a service fits on the node, considering CPU, memory, host ports
+   * and the limit of replicas per node.
+   */
   public boolean hasRoomFor(ServiceId service, ServiceSpec spec, Node node) {
     Resources total = node.capacity();
     Resources reserved = spec.task().resources().reserved();

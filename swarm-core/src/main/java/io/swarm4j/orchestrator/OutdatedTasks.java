@@ -20,16 +20,23 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Tells which tasks a service's current spec asks to replace: those whose task or endpoint spec
- * differs, unless only the placement does, their node satisfies the new one, and it demands nothing
- * new with regard to other tasks. Replicas, labels and policies replace nothing, nor do defaults
- * that are spelled out. Tasks of an earlier spec are also replaced if they have an older version of
- * a secret or config than they are to restart for.
+ * Determines which tasks must be replaced after a service's spec has changed.
+ *
+ * <p>A task is outdated if its task spec or endpoint spec differs from the current one. If only the
+ * placement differs, the task stays as long as its node satisfies the new placement and no required
+ * rule about other tasks was added. Changes of replicas, labels or policies replace no task, and
+ * neither does stating a default explicitly.
+ *
+ * <p>A task of an earlier spec is also outdated if it has an old version of a secret or config
+ * whose change policy is {@code RESTART}.
  */
 public final class OutdatedTasks {
   private OutdatedTasks() {}
 
-  /** Whether {@code task} is to be replaced by one with the spec that its slot is to run. */
+  /**
+   * Checks whether {@code task} must be replaced by a task with the spec that currently applies to
+   * its slot.
+   */
   public static boolean isOutdated(State state, Service service, Task task) {
     return differs(state, service.forSlot(task.slot()), task);
   }
@@ -74,9 +81,9 @@ public final class OutdatedTasks {
   }
 
   /**
-   * Whether a task has an older version of a secret or config in place than a new task would have,
-   * and its service asks for a restart then: as after the rollback of a release that was to bring
-   * the new version.
+   * Checks whether a task has an outdated version of a secret or config whose change policy is
+   * {@code RESTART}. This happens, for example, after the rollback of the release that was to
+   * deliver the new version.
    */
   private static boolean hasOldPayload(State state, ContainerSpec spec, Task task) {
     for (PayloadReference reference : spec.payloads()) {
@@ -90,7 +97,11 @@ public final class OutdatedTasks {
     return false;
   }
 
-  /** A task tells its versions when it starts; one that waits may have got older ones by now. */
+  /**
+   * Checks whether a task may have an older version of a secret or config than {@code latest}. A
+   * started task reports its versions. A task that has a node but has not started is assumed to
+   * have an older version if it was created before {@code latest}.
+   */
   private static boolean lacks(Task task, PayloadReference reference, VersionedPayload latest) {
     ContainerStatus container = task.status().container();
     return container == null
@@ -108,12 +119,13 @@ public final class OutdatedTasks {
   }
 
   /**
-   * A spec of version 0.1.0 with what that left out of the environment, as the first later spec has
-   * it that says something.
+   * Completes a task spec that version 0.1.0 stored without the hidden variables and the order of
+   * the environment. Both are copied from the earliest later spec that sets them.
    */
   private static TaskSpec withEnv(Service service, TaskSpec old) {
     ContainerSpec first = service.spec().task().container();
-    for (SpecRevision revision : service.history()) { // newest first
+    // The history is ordered from newest to oldest.
+    for (SpecRevision revision : service.history()) {
       ContainerSpec earlier = revision.spec().task().container();
       if (revision.version() >= service.envKnownFrom() && isEnvSpecial(earlier)) {
         first = earlier;
@@ -124,7 +136,10 @@ public final class OutdatedTasks {
     return old.withContainer(old.container().with(spec -> spec.hiddenEnv(hidden).envOrder(order)));
   }
 
-  /** Whether the limit for each node leaves no place for a task beside others that come first. */
+  /**
+   * Checks whether a task exceeds the limit of replicas per node. Tasks with the current spec, and
+   * tasks in lower slots, take precedence.
+   */
   private static boolean isOneTooMany(State state, Service service, Task task, Node node) {
     int limit = service.spec().task().placement().maxReplicasPerNode();
     return limit > 0
@@ -140,7 +155,10 @@ public final class OutdatedTasks {
             >= limit;
   }
 
-  /** Whether a change of the spec replaces no task, wherever it runs. */
+  /**
+   * Checks whether two specs belong to the same release, which means that changing from one to the
+   * other replaces no task on any node.
+   */
   static boolean isOfSameRelease(ServiceSpec old, ServiceSpec now) {
     return old.endpoint().equals(now.endpoint())
         && old.task().placement().equals(now.task().placement())
@@ -148,8 +166,9 @@ public final class OutdatedTasks {
   }
 
   /**
-   * Whether tasks of both specs run the same in the same way, wherever that is. It is asked for
-   * each task: specs, which check themselves, are made only where nothing cheaper tells.
+   * Checks whether two task specs are equivalent apart from their placement. This runs for every
+   * task, so the cheap comparisons come first. Creating a modified spec is expensive, because specs
+   * validate themselves.
    */
   private static boolean runsTheSame(TaskSpec old, TaskSpec now) {
     RestartPolicy restart = now.effectiveRestart();

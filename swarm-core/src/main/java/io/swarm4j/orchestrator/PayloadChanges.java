@@ -9,14 +9,15 @@ import io.swarm4j.store.Transaction;
 import java.util.List;
 
 /**
- * Has services whose references ask for that replace their tasks, under their update policy, when
- * there is a new version of a secret or config.
+ * Starts a rolling replacement of a service's tasks when a secret or config gets a new version and
+ * the service references it with the change policy {@code RESTART}.
  */
 public final class PayloadChanges implements Reconciler {
 
   @Override
   public void begin(Control control, Transaction tx) {
-    // A version and what follows from it are one entry of the log: nothing is left half done.
+    // There is nothing to recover, because a new version and the resulting service updates are
+    // committed in one log entry.
   }
 
   @Override
@@ -43,6 +44,6 @@ public final class PayloadChanges implements Reconciler {
 
   @Override
   public void end() {
-    // it keeps nothing
+    // This reconciler has no state.
   }
 }

@@ -23,27 +23,33 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks that are ready and run once a delay has passed and all whom they follow have ended.
+ * Starts prepared tasks once their restart delay has passed and their predecessors in the slot have
+ * terminated.
  *
- * <p>An old task that does not end, on a node in reach, is waited for during its stop grace period
- * and a minute more; one of a fenced service until it has ended ({@link FenceGate}).
+ * <p>If a predecessor on a reachable node does not terminate, the new task waits for the
+ * predecessor's stop grace period plus one minute, and then starts anyway. One stuck task thus
+ * cannot block its slot, but two tasks may briefly overlap. A fenced predecessor is awaited without
+ * a timeout (see {@link FenceGate}).
+ *
+ * <p>This class owns the waiting tasks and their timers, which {@link RestartSupervisor} rebuilds
+ * from the state on a new leader. It is confined to the leader's loop.
  */
 final class PendingStarts {
-  /** Time that a node has to end a task beyond the task's grace period. */
+  /** The time that a node has to kill a task after the task's stop grace period. */
   private static final Duration TIME_TO_KILL = Duration.ofMinutes(1);
 
   private final Map<TaskId, Start> starts = new LinkedHashMap<>();
   private final Map<TaskId, Set<Start>> byPredecessor = new LinkedHashMap<>();
 
-  /** Predecessors that were not told to end yet. */
+  /** The awaited predecessors that have not been ordered to stop yet. */
   private final Set<TaskId> living = new HashSet<>();
 
   private final BiConsumer<Task, Transaction> overdue;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  /** A task at desired state READY that waits to be let go. */
+  /** The delay and the predecessors that a prepared task must wait for before it may start. */
   static final class Start {
     private final TaskId task;
     private final Instant since;
@@ -76,9 +82,9 @@ final class PendingStarts {
   }
 
   /**
-   * None yet.
+   * Creates the tracker.
    *
-   * @param overdue hears of each task that has ended while it waited, once its delay has passed
+   * @param overdue called when the delay has passed for a task that terminated while it was waiting
    */
   PendingStarts(BiConsumer<Task, Transaction> overdue) {
     this.overdue = overdue;
@@ -94,13 +100,16 @@ final class PendingStarts {
     living.clear();
   }
 
-  /** Whether a task still has to let the delay of its slot pass. */
+  /** Checks whether a task is still waiting for its restart delay to pass. */
   boolean delays(TaskId task) {
     Start start = starts.get(task);
     return start != null && !start.delayPassed;
   }
 
-  /** What a task waits for, which is none of its business any more; null if it does not wait. */
+  /**
+   * Stops tracking a task, and returns what the task was waiting for, or null if it was not
+   * waiting.
+   */
   @Nullable Start take(TaskId task) {
     Start start = starts.remove(task);
     if (start != null) {
@@ -115,8 +124,9 @@ final class PendingStarts {
   }
 
   /**
-   * Whom the successor of {@code old} must wait for: what that waited for itself, and all that is
-   * ending in its slot, itself included.
+   * Returns the tasks that the replacement of {@code old} must wait for. These are the tasks that
+   * {@code old} was itself waiting for, and all tasks that are stopping in the slot, including
+   * {@code old}.
    */
   Set<TaskId> awaited(Transaction tx, Task old, @Nullable Start earlier) {
     Set<TaskId> awaited = new LinkedHashSet<>();
@@ -137,8 +147,8 @@ final class PendingStarts {
   }
 
   /**
-   * The tasks of a slot that were told to end, for whatever reason, and that the next has to wait
-   * for.
+   * Returns the tasks of a slot that have been ordered to stop, but that the slot's next task still
+   * has to wait for.
    */
   static List<Task> endingIn(Transaction tx, ServiceId service, SlotKey slot) {
     List<Task> ending = new ArrayList<>(FenceGate.ofRemovedNamesakes(tx, service, slot));
@@ -149,7 +159,11 @@ final class PendingStarts {
     return ending;
   }
 
-  /** Whether a task may still run where that matters to the next of its slot. */
+  /**
+   * Checks whether the next task of a slot must wait for {@code old} to terminate. A fenced task is
+   * always awaited. Any other task is awaited only while its node is not down and its program has
+   * not exited or been killed.
+   */
   static boolean mustBeAwaited(Transaction tx, Task old) {
     Node node = nodeOf(tx, old);
     return FenceGate.mayHold(tx, old)
@@ -160,8 +174,8 @@ final class PendingStarts {
   }
 
   /**
-   * Whether a task is on the node of its successor. There they never run side by side, however long
-   * the node is away: the room that one takes is meant for the other.
+   * Checks whether a non-terminal task is on the same node as its successor. The successor must
+   * then wait even while the node is unreachable, because it needs the resources of the old task.
    */
   static boolean holdsRoomOf(Task old, @Nullable Task next) {
     return next != null && old.holdsNode() && Objects.equals(old.nodeId(), next.nodeId());
@@ -176,8 +190,8 @@ final class PendingStarts {
   }
 
   /**
-   * Lets {@code next} run as soon as all that is ending in its slot has ended, and {@code earlier}
-   * tasks, which need not be told to do so yet.
+   * Starts {@code next} once the {@code earlier} tasks and all stopping tasks of its slot have
+   * terminated. The {@code earlier} tasks need not have been ordered to stop yet.
    */
   void await(Transaction tx, Task next, List<Task> earlier) {
     Set<TaskId> awaited = new LinkedHashSet<>();
@@ -186,14 +200,18 @@ final class PendingStarts {
     recall(tx, next, awaited, tx.now());
   }
 
-  /** One that others may wait for was told to end; from now on they wait no longer than need be. */
+  /** Starts the timeout for an awaited predecessor that has just been ordered to stop. */
   void toldToEnd(Transaction tx, TaskId predecessor) {
     if (living.remove(predecessor)) {
       giveUpLater(tx, predecessor);
     }
   }
 
-  /** Lets a task that an earlier leader has made wait for tasks of its slot. */
+  /**
+   * Makes a prepared task wait until {@code due} and for the {@code awaited} tasks, and starts the
+   * timeouts for those that are already stopping. A new leader uses this to resume the waits of the
+   * previous leader.
+   */
   void recall(Transaction tx, Task next, Set<TaskId> awaited, Instant due) {
     for (TaskId predecessor : awaited) {
       Task task = tx.task(predecessor);
@@ -207,9 +225,10 @@ final class PendingStarts {
   }
 
   /**
-   * Lets a task run at {@code due}, and not before all {@code awaited} have ended.
+   * Schedules a task to start at {@code due}, or later when all {@code awaited} tasks have
+   * terminated.
    *
-   * @param delay why it waits until then
+   * @param delay the reason that the task's status shows until {@code due}
    */
   void arm(TaskId task, Set<TaskId> awaited, Instant due, Reason delay) {
     Start start = new Start(task, awaited, control.now(), due, delay);
@@ -228,11 +247,14 @@ final class PendingStarts {
     }
   }
 
-  /** A fenced task is waited for until it has ended, any other for a while. */
+  /**
+   * Schedules the timeout after which new tasks stop waiting for a predecessor. A fenced
+   * predecessor has no timeout.
+   */
   private void giveUpLater(Transaction tx, TaskId predecessor) {
     Task task = tx.task(predecessor);
     if (task == null) {
-      return; // deleted in the turn in which it was told to end, as the next change will tell
+      return; // The task was deleted in the same transaction. A later change reports that.
     }
     if (!tx.specOf(task).isFenced()) {
       control.after(tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> giveUp(later, predecessor));
@@ -255,8 +277,8 @@ final class PendingStarts {
   }
 
   /**
-   * A node is down or gone: no task elsewhere waits any longer for those that were there, unless
-   * they are fenced.
+   * Stops waiting for the predecessors on a node that is down or removed. Fenced predecessors are
+   * still awaited, and so are predecessors whose successor is on the same down node.
    */
   void lost(Node node, Transaction tx) {
     for (TaskId predecessor : List.copyOf(byPredecessor.keySet())) {
@@ -275,7 +297,7 @@ final class PendingStarts {
     start.delayPassed = true;
     Task task = starts.get(start.task) == start ? tx.task(start.task) : null;
     if (task != null && task.state().isTerminal()) {
-      overdue.accept(task, tx); // its replacement inherits what it waits for
+      overdue.accept(task, tx); // The task's replacement inherits its predecessors.
     } else if (start.mayGo()) {
       release(start, tx);
     } else if (task != null) {
@@ -286,8 +308,8 @@ final class PendingStarts {
   }
 
   /**
-   * A task that found no node at first has one now, or its node is back: what it waits for is its
-   * turn again.
+   * Restores the wait reason of a prepared task after the task has been assigned a node, or its
+   * node has returned. Until then, the task's status explained the problem with the node instead.
    */
   void placed(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
@@ -307,7 +329,10 @@ final class PendingStarts {
     }
   }
 
-  /** Of a task that has no start here; one that follows a living task waits for that instead. */
+  /**
+   * Checks whether a prepared task that this class does not track is waiting for other services. A
+   * task that waits for a running predecessor to stop is excluded.
+   */
   private static boolean waitedForServices(Transaction tx, Task task) {
     Takeover takeover = task.takeover();
     return !tx.specOf(task).task().dependsOn().isEmpty()
@@ -321,7 +346,7 @@ final class PendingStarts {
     return reason != null && reason.isHold();
   }
 
-  /** A task has ended, or counts as ended. */
+  /** Marks a predecessor as terminated, and starts the tasks that have nothing else to wait for. */
   void ended(TaskId predecessor, Transaction tx) {
     living.remove(predecessor);
     for (Start start :
@@ -342,7 +367,10 @@ final class PendingStarts {
     }
   }
 
-  /** A task that the {@link FenceGate} has held back asks again when the holders have ended. */
+  /**
+   * Tracks a fenced task that the {@link FenceGate} has blocked, so that its start is retried when
+   * the earlier tasks of its slot have terminated.
+   */
   void awaitGate(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
     if (task != null
@@ -354,7 +382,7 @@ final class PendingStarts {
     }
   }
 
-  /** A task is wanted no more. */
+  /** Stops tracking a task that was deleted or ordered to stop. */
   void forget(TaskId task) {
     take(task);
   }

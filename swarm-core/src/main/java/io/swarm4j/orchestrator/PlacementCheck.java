@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a slot's next task has a place, so that no task that runs ends for one that can
- * not.
+ * Predicts whether the replacement of a task can be scheduled, so that a roll-out does not stop a
+ * running task for a replacement that no node accepts.
  *
- * <p>It looks at what runs out or changes in the course of a roll-out: nodes, labels, reserved CPUs
- * and memory, host ports, the limit for each node and rules towards other tasks. The rest is up to
- * the scheduler.
+ * <p>The check covers the conditions that can change during a roll-out: available nodes, labels,
+ * reserved CPU and memory, host ports, the limit of replicas per node, and affinity and topology
+ * rules. All other conditions are left to the scheduler.
  */
 final class PlacementCheck {
   private final State state;
@@ -43,16 +43,20 @@ final class PlacementCheck {
     this.images = new ImageNodes(state.nodes(), spec.task());
   }
 
-  /** Whether a new task can start beside those that the slot has. */
+  /**
+   * Checks whether a new task can be scheduled while the slot's {@code old} tasks are still
+   * running.
+   */
   boolean canStartBeside(SlotKey slot, List<Task> old) {
     if (LocalData.isKept(spec)) {
       NodeId home = LocalData.home(state, service.id(), slot);
       Node node = home == null ? null : state.node(home);
       if (node != null && !takes(node, Set.of()) && node.id().equals(oneAfter(old))) {
-        return false; // it takes the old task's room rather than leave its data
+        // Replace the old task in place, so that the new task stays with its volume data.
+        return false;
       }
     }
-    for (Task task : old) { // most often it is there
+    for (Task task : old) { // Try the nodes of the old tasks first, because they usually qualify.
       Node own = task.nodeId() == null ? null : state.node(task.nodeId());
       if (own != null && takes(own, Set.of())) {
         return true;
@@ -65,7 +69,10 @@ final class PlacementCheck {
     return state.nodes().stream().anyMatch(node -> takes(node, Set.of()));
   }
 
-  /** The node of one of the slot's tasks that has room for a new one once they are gone. */
+  /**
+   * Returns the node of one of the {@code old} tasks that can take a new task after the old tasks
+   * have stopped, or null if there is no such node.
+   */
   @Nullable NodeId oneAfter(List<Task> old) {
     Set<TaskId> gone = old.stream().map(Task::id).collect(Collectors.toSet());
     for (Task task : old) {

@@ -28,16 +28,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes room for tasks that no node takes, by ending tasks of services with a lower priority: as
- * many as their services may miss, and only those whose end gives the waiting task its place. A
- * tenant's task ends only tasks of its own scope.
+ * Stops lower-priority tasks to make room for a task that no node can take.
+ *
+ * <p>Tasks are stopped only if the waiting task then fits, and only as many as their services allow
+ * to be missing. A tenant's task can preempt only tasks in its own scope.
  */
 @Internal
 public final class Preemption implements Reconciler {
-  /** Time after which tasks that still wait are looked at again. */
+  /** The interval at which preemption is attempted again for tasks that are still waiting. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** Most searches in one turn: in a large swarm each looks at many tasks. */
+  /**
+   * The maximum number of victim searches in one batch. In a large swarm, each search examines many
+   * tasks.
+   */
   private static final int MAX_SEARCHES = 8;
 
   private static final String MADE_ROOM = "made room for ";
@@ -45,31 +49,38 @@ public final class Preemption implements Reconciler {
   private final RestartSupervisor restarts;
   private final Search search;
 
-  /** Tasks of a higher priority than others that wait, and those that end for them. */
+  /**
+   * Maps each unschedulable task with a positive priority to the tasks that are being stopped for
+   * it.
+   */
   private final Map<TaskId, List<TaskId>> waiting = new LinkedHashMap<>();
 
-  /** Those of them that are new; they are looked at first, and without a look at all others. */
+  /**
+   * The tasks that were just added to {@link #waiting}. They are handled immediately, without a
+   * scan of all waiting tasks.
+   */
   private final List<TaskId> arrived = new ArrayList<>();
 
   private @Nullable Timer nextLook;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  /** Finds the tasks whose end would give another one a place. */
+  /** Finds running tasks that can be stopped to make room for a waiting task. */
   @FunctionalInterface
   public interface Search {
 
     /**
-     * The fewest and least important tasks that suffice, all on one node; none if there are none.
+     * Returns the smallest set of tasks on one node that must stop for {@code task} to fit, or an
+     * empty list if there is no such set. Among sets of equal size, lower priorities are preferred.
      *
-     * @param mayEnd which tasks may be chosen, beside those that were accepted before
-     * @param priority how important a task is
+     * @param mayEnd checks whether all tasks in a list may be stopped together
+     * @param priority returns the priority of a task
      */
     List<Task> find(Task task, State state, Predicate<List<Task>> mayEnd, Priority priority);
   }
 
-  /** Tells how important a task is. */
+  /** Provides the priority of a task. A higher number means a more important task. */
   @FunctionalInterface
   public interface Priority {
     int of(Task task);
@@ -88,7 +99,7 @@ public final class Preemption implements Reconciler {
         tx.tasksOf(service.id()).forEach(task -> consider(tx, task));
       }
     }
-    if (!waiting.isEmpty()) { // an earlier leader may have ended some tasks for them
+    if (!waiting.isEmpty()) { // An earlier leader may already have preempted tasks for them.
       List<TaskId> ending =
           tx.tasks().stream()
               .filter(task -> !task.isDesiredAlive() && isEnding(tx, task.id()))
@@ -113,7 +124,7 @@ public final class Preemption implements Reconciler {
     }
   }
 
-  /** Whether a task was told to end for a more important one. */
+  /** Checks whether a task was stopped to make room for a task with a higher priority. */
   public static boolean hasMadeRoom(Task task) {
     return task.status().reason() instanceof Reason.Stopped why
         && why.cause().startsWith(MADE_ROOM);
@@ -131,7 +142,10 @@ public final class Preemption implements Reconciler {
     return task.status().reason() instanceof Reason.NoSuitableNode && task.isDesiredAlive();
   }
 
-  /** How important a task is: as its service says now, whichever spec the task has. */
+  /**
+   * Returns the priority of a task. It comes from the spec that currently applies to the task's
+   * slot, even if the task runs an earlier spec.
+   */
   public static int priority(State state, Task task) {
     Service service = state.service(task.serviceId());
     return service == null ? 0 : service.forSlot(task.slot()).spec().task().placement().priority();
@@ -158,7 +172,10 @@ public final class Preemption implements Reconciler {
     plan(PAUSE);
   }
 
-  /** Searches for the most important of some tasks that no task is ending for yet. */
+  /**
+   * Attempts preemption for the highest-priority tasks in {@code among}. Skips tasks whose earlier
+   * victims are still stopping.
+   */
   private void search(Transaction tx, Collection<TaskId> among) {
     List<Task> next =
         among.stream()
@@ -183,7 +200,10 @@ public final class Preemption implements Reconciler {
     return task != null && isWaiting(task);
   }
 
-  /** Whether a task will make room soon: on a node that is down, the time is unknown. */
+  /**
+   * Checks whether a stopped task can be expected to release its resources soon. This is false if
+   * the task has already terminated, or its node is down.
+   */
   private static boolean isEnding(State state, TaskId id) {
     Task task = state.task(id);
     Node node = task == null || task.nodeId() == null ? null : state.node(task.nodeId());
@@ -195,7 +215,8 @@ public final class Preemption implements Reconciler {
 
   private void makeRoom(Transaction tx, Task task) {
     int priority = priority(tx, task);
-    Map<ServiceId, Integer> spare = new HashMap<>(); // counted once, though asked for each task
+    // Cache the result for each service, because it is needed for every candidate task.
+    Map<ServiceId, Integer> spare = new HashMap<>();
     Set<ServiceId> neighbors = neighbors(tx, task);
     List<Task> found =
         search.find(
@@ -221,11 +242,15 @@ public final class Preemption implements Reconciler {
               + priority(tx, victim);
       restarts.restart(tx, other, victim, new Reason.Stopped(detail), detail);
     }
-    waiting.remove(task.id()); // others of its priority have their turn first
+    // Move the task to the end, so that other tasks of equal priority come first.
+    waiting.remove(task.id());
     waiting.put(task.id(), found.stream().map(Task::id).toList());
   }
 
-  /** The services that a task must be near: where one of theirs ends, it may have no place. */
+  /**
+   * Returns the services that a task is required to run near. Their tasks must not be preempted,
+   * because the node might then violate the affinity rule.
+   */
   private static Set<ServiceId> neighbors(State state, Task task) {
     Set<ServiceId> neighbors = new HashSet<>();
     for (Affinity rule : state.specOf(task).task().placement().affinities()) {
@@ -238,9 +263,10 @@ public final class Preemption implements Reconciler {
   }
 
   /**
-   * Whether tasks are less important, and their services may miss all of them together.
+   * Checks whether all chosen tasks have a lower priority, and their services allow them all to be
+   * missing at the same time.
    *
-   * @param spare how many more tasks services may miss, as far as that was counted
+   * @param spare caches how many more tasks each service allows to be missing
    */
   private static boolean mayEnd(
       State state, List<Task> chosen, int priority, Map<ServiceId, Integer> spare) {
@@ -253,7 +279,8 @@ public final class Preemption implements Reconciler {
           || priority(state, task) >= priority) {
         return false;
       }
-      int ready = task.status().isReady() ? 1 : 0; // others are missing already
+      // A task that is not ready already counts as missing.
+      int ready = task.status().isReady() ? 1 : 0;
       int most = spare.computeIfAbsent(service.id(), id -> Takeovers.spare(state, service));
       if (counts.merge(service.id(), ready, Integer::sum) > most) {
         return false;

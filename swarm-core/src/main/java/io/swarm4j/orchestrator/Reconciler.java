@@ -5,32 +5,37 @@ import io.swarm4j.store.Transaction;
 import java.util.List;
 
 /**
- * A component of the leader: it looks at what changed and writes what follows.
+ * A component of the leader that reacts to changes of the state by writing further changes.
  *
- * <p>All reconcilers run one after the other on the leader's loop, in one turn that becomes one
- * entry of the log. Each sees every change once, its own included, regardless of its author. It
- * must not block, keep a transaction, or ask anybody but its {@link Control} for time and chance.
- * State that it keeps between turns is derived from the store and dropped when leadership ends.
+ * <p>All reconcilers run one after another on the leader's loop, in a shared transaction that
+ * becomes one log entry. Each reconciler sees every change exactly once, including its own changes.
+ * It must not block or retain a transaction, and must take time and randomness only from its {@link
+ * Control}.
+ *
+ * <p>Any state that a reconciler keeps between calls must be derived from the store, and dropped
+ * when leadership ends. Any manager can therefore take over, at the cost of scanning the state in
+ * {@link #begin}.
  */
 public interface Reconciler {
 
   /**
-   * Leadership begins: look at everything, repair what the last leader left half done.
+   * Called when this manager becomes the leader. The reconciler should scan the whole state, and
+   * finish any work that the previous leader left incomplete.
    *
-   * @param control gives time, chance and later turns; valid until {@link #end()}
+   * @param control provides time, randomness and timers; valid until {@link #end()} is called
    */
   void begin(Control control, Transaction tx);
 
   /**
-   * Something changed.
+   * Reacts to changes of the state.
    *
-   * <p>If {@code tx.isFull()}, leave the rest for a later turn and ask for it by {@link
-   * Control#again()}.
+   * <p>If {@code tx.isFull()} returns true, the reconciler should defer its remaining work and call
+   * {@link Control#again()}.
    *
-   * @param changes since the last call, in order; may be empty after {@link Control#again()}
+   * @param changes the changes since the last call, in order; may be empty
    */
   void reconcile(List<Change> changes, Transaction tx);
 
-  /** Leadership ends: drop all derived state. */
+  /** Called when this manager stops leading. The reconciler must discard all its derived state. */
   void end();
 }

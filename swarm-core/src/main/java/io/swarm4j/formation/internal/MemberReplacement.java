@@ -20,35 +20,43 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of {@link Formation}: gives a member with an empty disk one of the cluster's
- * places.
+ * Admits a member that starts with an empty disk to one of the cluster's manager positions. This is
+ * the leader's side of {@link Formation}.
  *
- * <p>Such a member has forgotten its votes and its log, so it must not return under its old
- * identity. The old node is demoted first, which takes it out of the Raft group; then a new one
- * gets its labels and availability. The old one is deleted once its fenced tasks have ended.
+ * <p>Such a member has lost its votes and its log, so it must not return under its old identity.
+ * The old node is demoted first, which removes it from the Raft group. A new node then inherits its
+ * labels and availability. The old node is deleted afterwards, and its fenced tasks keep their
+ * leases.
  *
- * <p>Behind a DNS name there is one spare place, for the surge copy of a rolling deployment: it is
- * ready only when it votes, and an old copy is stopped only when it is ready. The spare place is
- * given up as soon as a member is down.
+ * <p>A cluster that is configured with a DNS name has one spare position for the surge instance of
+ * a rolling deployment. That instance is ready only when it votes, and an old instance is stopped
+ * only when the new one is ready. The spare position is released as soon as a member is down.
  */
 public final class MemberReplacement {
-  /** The label of a node that loses its place: its address, and later the id of its successor. */
+  /**
+   * The label that marks a node that is being replaced. Its value is first the node's address, and
+   * later names the node's successor.
+   */
   private static final String REPLACED = "swarm4j.replaced";
 
   private static final String BY = "by ";
 
-  /** How long a member that was admitted may take to come, before another gets its place. */
+  /**
+   * How long an admitted member may take to become reachable before its position can be given to
+   * another member.
+   */
   private static final Duration ARRIVAL = Duration.ofSeconds(30);
 
   private MemberReplacement() {}
 
   /**
-   * Admits a member, or begins to make room for it.
+   * Admits a member as a manager, or starts to demote the node whose position the member will take.
    *
-   * @param address where it is found
-   * @param newNode makes its record from the spec that it inherits
-   * @return its record; null if it is to ask again, because its predecessor is being demoted
-   * @throws UnavailableException if no place is free
+   * @param address the address at which the other members reach the new member
+   * @param newNode creates the member's node record from the spec that it inherits
+   * @return the new node, or null if the member must try again later because another node is still
+   *     being demoted
+   * @throws UnavailableException if no manager position is available
    */
   public static @Nullable Node claim(
       Transaction tx,
@@ -76,7 +84,8 @@ public final class MemberReplacement {
     }
     List<Node> vacant = tx.nodes().stream().filter(MemberReplacement::isVacant).toList();
     if (vacant.stream().anyMatch(node -> node.role() == NodeRole.MANAGER)) {
-      return null; // the group changes by one member at a time, and never exceeds its places
+      // The Raft group changes by one member at a time, and must never exceed its configured size.
+      return null;
     }
     Optional<Node> predecessor =
         vacant.stream()
@@ -92,8 +101,10 @@ public final class MemberReplacement {
   }
 
   /**
-   * A single member has none: of two, the one that stays would have no majority. A namesake of a
-   * member waits for that member's place, and its labels.
+   * Checks whether a new member may take the spare position for rolling deployments. A cluster of
+   * one has no spare position, because the survivor of two members would lack a majority. A member
+   * with the host name of an existing member must wait for that member's position, so that it
+   * inherits the labels.
    */
   private static boolean hasSpare(List<Node> managers, MemberList members, String hostname) {
     return members.dns()
@@ -103,7 +114,10 @@ public final class MemberReplacement {
             .allMatch(node -> isReachable(node) && !node.hostname().equals(hostname));
   }
 
-  /** A member that is down while the spare place is taken; null if there is none. */
+  /**
+   * Returns a manager that is down while the cluster has one manager more than configured, or null
+   * if there is no such manager.
+   */
   public static @Nullable Node surplus(State state, MemberList members, Instant now) {
     List<Node> managers = state.nodes().stream().filter(MemberReplacement::holdsPlace).toList();
     return !members.dns() || managers.size() != members.size() + 1
@@ -114,7 +128,7 @@ public final class MemberReplacement {
             .orElse(null);
   }
 
-  /** Takes the place of a {@link #surplus} member away; returns whether there was one. */
+  /** Demotes the {@linkplain #surplus surplus manager}, and returns whether there was one. */
   public static boolean releaseSurplus(Transaction tx, MemberList members) {
     Node gone = surplus(tx, members, tx.now());
     if (gone != null) {
@@ -129,7 +143,12 @@ public final class MemberReplacement {
             || node.status().since().plus(ARRIVAL).isBefore(now));
   }
 
-  /** The member that a newcomer at a new address replaces: its namesake, else the longest gone. */
+  /**
+   * Chooses the lost manager that a member with a new address replaces. A manager with the same
+   * host name is preferred, and otherwise the manager that has been gone the longest.
+   *
+   * @throws UnavailableException if no manager can be replaced
+   */
   private static Node lost(List<Node> managers, MemberList members, String hostname, Instant now) {
     return managers.stream()
         .filter(node -> isLost(node, now) && !isListed(members, address(node)))
@@ -147,7 +166,7 @@ public final class MemberReplacement {
                         + "; this one takes the place of the next that is down"));
   }
 
-  /** Whether a swarm has a voting manager for each member. */
+  /** Checks whether the swarm has a voting manager for each configured member. */
   public static boolean areTaken(State state, MemberList members) {
     return state.nodes().stream()
             .filter(MemberReplacement::holdsPlace)
@@ -156,13 +175,16 @@ public final class MemberReplacement {
         >= members.size();
   }
 
-  /** Whether a node has lost its place, or is about to. */
+  /** Checks whether a node has been deleted, or has been demoted in order to be replaced. */
   public static boolean isReplaced(State state, NodeId id) {
     Node node = state.node(id);
     return node == null || (label(node) != null && node.role() == NodeRole.WORKER);
   }
 
-  /** Whether a successor has taken over from a node, which is then only to be deleted. */
+  /**
+   * Checks whether another node has taken over a node's manager position, so that the old node only
+   * remains to be deleted.
+   */
   public static boolean hasSuccessor(Node node) {
     String label = label(node);
     return label != null && label.startsWith(BY) && node.role() == NodeRole.WORKER;
@@ -180,7 +202,10 @@ public final class MemberReplacement {
     return !members.dns() && address != null && members.entries().contains(address);
   }
 
-  /** The members of a swarm that is still forming have not, and count as down. */
+  /**
+   * Checks whether a node's agent has ever registered. The members of a swarm that is still forming
+   * have not registered yet, and are listed as down although they are running.
+   */
   private static boolean hasReported(Node node) {
     return !node.description().equals(NodeDescription.UNKNOWN.withHostname(node.hostname()));
   }

@@ -1,13 +1,14 @@
 package io.swarm4j.formation.internal;
 
 /**
- * What a member says about itself to another one.
+ * The status that a member reports to the other members during cluster formation.
  *
- * @param instance tells its process from all others, so that a member recognizes its own address
- * @param members its configuration
- * @param swarm the id of the swarm whose state it has; empty if it has none
- * @param hasReplacedAsker whether it leads the swarm of the member that asked, and has confirmed
- *     with a quorum that this member is no longer part of it
+ * @param instance identifies the member's process, so that a member can recognize its own address
+ * @param members the list of members that this member is configured with
+ * @param swarm the id of the swarm whose state the member has, or an empty string if it has no
+ *     state
+ * @param hasReplacedAsker whether the responding member leads the requester's swarm, and has
+ *     confirmed with a quorum that the requester no longer belongs to that swarm
  */
 public record Standing(
     long instance,
@@ -17,19 +18,25 @@ public record Standing(
     Activity activity,
     boolean hasReplacedAsker) {
 
-  /** What a member's disk holds. */
+  /** The progress of a member in cluster formation, as recorded on its disk. */
   public enum Phase {
-    /** Nothing. */
+    /** The member's disk holds no state of a swarm. */
     EMPTY,
-    /** It founds or joins a swarm at this moment; a restart begins again with an empty disk. */
+    /**
+     * The member is founding or joining a swarm. If it restarts now, it begins again with an empty
+     * disk.
+     */
     ENTERING,
-    /** A vote in a swarm that it has not seen complete; the application cannot use that yet. */
+    /**
+     * The member is a voter in a swarm, but has not seen all members join yet. The application
+     * cannot use the swarm yet.
+     */
     FORMING,
-    /** A vote in a swarm that has had all its members. */
+    /** The member is a voter in a swarm that all members have joined. */
     FORMED
   }
 
-  /** What a member's manager does. */
+  /** The state of a member's manager with respect to leader election. */
   public enum Activity {
     STOPPED,
     LEADERLESS,
@@ -41,12 +48,12 @@ public record Standing(
     return activity == Activity.FOLLOWING || activity == Activity.LEADING;
   }
 
-  /** Whether it has the state of a swarm. */
+  /** Checks whether the member has the state of a swarm on its disk. */
   boolean holdsState() {
     return phase == Phase.FORMING || phase == Phase.FORMED;
   }
 
-  /** The same for an asker that was replaced. */
+  /** Returns a copy of this status that tells the requesting member that it has been replaced. */
   public Standing replacingAsker() {
     return new Standing(instance, members, phase, swarm, activity, true);
   }

@@ -14,12 +14,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member has heard from the configured addresses, and what follows from it: the rules of
- * {@link Formation}, without time or effects.
+ * A snapshot of the responses that one member has received from the configured addresses. Its
+ * methods implement the rules of {@link Formation} as pure functions, without timers or side
+ * effects.
  *
- * @param answers by address, the member's own included
- * @param silent why each of the other addresses gave no answer
- * @param required the id of the only swarm that this member may be part of; empty for any
+ * @param answers the status of each member that responded, by address, including the local member
+ * @param silent the reason why each remaining address did not respond
+ * @param required the id of the only swarm that this member may belong to, or an empty string for
+ *     any swarm
  */
 record Survey(
     Standing own,
@@ -27,12 +29,19 @@ record Survey(
     SortedMap<String, String> silent,
     String required) {
 
-  /** The address at which this member has answered itself; null if at none. */
+  /**
+   * Returns the configured address that leads to the local member, or null if there is no such
+   * address.
+   */
   @Nullable String ownAddress() {
     return first(each -> each.instance() == own.instance());
   }
 
-  /** Whether all members are empty and agree on the list, and this one has the lowest address. */
+  /**
+   * Checks whether the local member should found a swarm. This requires that no swarm id is
+   * configured, that all members have empty disks and the same member list, and that the local
+   * member has the lowest address.
+   */
   boolean shallFound() {
     return required.isEmpty()
         && isComplete()
@@ -42,8 +51,9 @@ record Survey(
   }
 
   /**
-   * The leader that an empty member shall ask for a place; null if there is none, or more than one.
-   * A swarm that is still forming counts only if no member, heard or not, can have a formed one.
+   * Returns the address of the leader that a member with an empty disk should join, or null if
+   * there is no leader or there are leaders of several swarms. A swarm that is still forming is
+   * considered only if all members have responded and none of them belongs to a formed swarm.
    */
   @Nullable String leaderToJoin() {
     boolean formed = first(each -> each.phase() == Phase.FORMED) != null;
@@ -59,12 +69,15 @@ record Survey(
     return swarms == 1 ? first(leads.and(Standing::holdsState).and(this::hasOwnList)) : null;
   }
 
-  /** Whether a member has seen a swarm complete. */
+  /** Checks whether any member reports that the given swarm has finished forming. */
   boolean isFormed(String swarm) {
     return first(each -> each.phase() == Phase.FORMED && each.swarm().equals(swarm)) != null;
   }
 
-  /** Whether the swarm that this member forms can never become complete, as things stand. */
+  /**
+   * Checks whether the responses show that the local member's swarm can never finish forming,
+   * because fewer than a majority of the members have its state.
+   */
   boolean isDeadEnd() {
     return isComplete()
         && holders() < own.members().majority()
@@ -72,7 +85,11 @@ record Survey(
         && (!own.isLed() || first(this::isForeign) != null);
   }
 
-  /** Whether the state on this member's disk is that of the configured cluster. */
+  /**
+   * Checks whether the local member may start its manager from the state on its disk. This requires
+   * that a majority has the state of the same swarm, or that all members have responded and none
+   * belongs to another swarm.
+   */
   boolean mayResume() {
     return holders() >= own.members().majority()
         || (isComplete() && first(this::isForeign) == null);
@@ -82,7 +99,9 @@ record Survey(
     return first(each -> each.hasReplacedAsker() && each.swarm().equals(own.swarm())) != null;
   }
 
-  /** Where the configuration or the disk of another member does not fit this one's. */
+  /**
+   * Returns a message for each conflict between the members' configurations or data directories.
+   */
   List<String> conflicts() {
     List<String> found = new ArrayList<>();
     Map<Long, String> seen = new LinkedHashMap<>();
@@ -118,7 +137,10 @@ record Survey(
     return found;
   }
 
-  /** That a majority of the members at the configured addresses use another swarm than this one. */
+  /**
+   * Returns a warning if a majority of the members at the configured addresses runs a different
+   * swarm than the local member.
+   */
   Optional<String> secondSwarm() {
     Map<String, List<String>> others = new TreeMap<>();
     answers.forEach(
@@ -141,7 +163,7 @@ record Survey(
         .findFirst();
   }
 
-  /** What this member waits for, and why. */
+  /** Returns messages that explain what the local member is waiting for, and why. */
   List<String> obstacles() {
     List<String> found = new ArrayList<>(conflicts());
     MemberList members = own.members();
@@ -204,7 +226,7 @@ record Survey(
             + " with forceNewCluster; if its directory is not of this cluster, empty it";
   }
 
-  /** Whether all members have answered, this one among them. */
+  /** Checks whether all configured members, including the local member, have responded. */
   private boolean isComplete() {
     return silent.isEmpty() && instances() >= own.members().size() && ownAddress() != null;
   }
@@ -213,7 +235,7 @@ record Survey(
     return answers.values().stream().map(Standing::instance).distinct().count();
   }
 
-  /** How many members have the state of this member's swarm. */
+  /** Returns the number of members that have the state of the local member's swarm. */
   private long holders() {
     return answers.values().stream()
         .filter(each -> each.holdsState() && each.swarm().equals(own.swarm()))
