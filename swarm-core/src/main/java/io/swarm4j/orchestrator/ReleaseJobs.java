@@ -17,28 +17,30 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the jobs of a held release, one after the other.
+ * Runs the jobs that must complete before a held release may proceed, one after another.
  *
- * <p>The hold has the number of the first run that counts, and a run begins by a write to the same
- * store. So each leader sees what an earlier one has started, and services that are released in one
- * step share one run.
+ * <p>The {@link Hold} stores the number of each job's first run that counts for the release, and
+ * starting a run is a write to the same store. A new leader therefore sees the runs that an earlier
+ * leader has started, and services that are released together share one run of a job.
  */
 final class ReleaseJobs {
   private ReleaseJobs() {}
 
   /**
-   * How far the jobs are.
+   * The progress of the jobs of a held release.
    *
-   * @param hold with what has been started and completed
-   * @param awaited what the release waits for, or what has failed; empty if all have completed
+   * @param hold the hold, updated with the runs that count and the jobs that have completed
+   * @param awaited describes the job that the release is waiting for or that has failed; empty if
+   *     all jobs have completed
    */
   record Progress(Hold hold, String awaited, boolean failed) {}
 
   /**
-   * For each job of a release, its first run that counts: the next one. A job that runs whenever
-   * its spec changes may have begun already, if it was changed just before the service.
+   * Returns, for each job of a release, the number of the first run that counts for the release.
+   * This is normally the job's next run. A job that runs whenever its spec changes may have been
+   * updated just before the service, in which case its latest run counts.
    *
-   * @param lastChange such a run counts if it began after this revision
+   * @param lastChange a run that has already started counts only if it started after this revision
    */
   static Map<String, Integer> firstRuns(State state, Service service, long lastChange) {
     Map<String, Integer> first = new LinkedHashMap<>();
@@ -56,7 +58,10 @@ final class ReleaseJobs {
     return first;
   }
 
-  /** The revision of a run's first task; 0 for a run that has ended and has no task left. */
+  /**
+   * Returns the revision at which the first task of a run was created. Returns the job's version
+   * for an active run without tasks, and 0 for a finished run without tasks.
+   */
   private static long beganAt(State state, Service job, JobRun run) {
     return state.tasksOf(job.id()).stream()
         .filter(task -> task.iteration() == run.iteration())
@@ -65,7 +70,10 @@ final class ReleaseJobs {
         .orElse(run.isActive() ? job.meta().version() : 0);
   }
 
-  /** Whether none of the runs that count for a hold has begun, as far as that is known here. */
+  /**
+   * Checks that, in the given state, none of the job runs that count for a hold has started yet. A
+   * job that runs whenever its spec changes may already have started one such run.
+   */
   static boolean areAhead(State state, Service service, Hold hold) {
     return hold.firstRuns().entrySet().stream()
         .allMatch(
@@ -77,8 +85,9 @@ final class ReleaseJobs {
   }
 
   /**
-   * Whether a task of a job that a release waits for was told to start. If it is lost with its
-   * node, a successor might do its work a second time.
+   * Checks whether a task belongs to a job that a held release is waiting for, and has been
+   * assigned to a node. If such a task is lost with its node, a replacement might do the job's work
+   * a second time.
    */
   static boolean mayHaveWorked(State state, Service job, Task task) {
     return task.iteration() > 0
@@ -110,9 +119,10 @@ final class ReleaseJobs {
   }
 
   /**
-   * Takes note of the runs that have completed, and starts the next one.
+   * Records the jobs of a held release that have completed, and starts the next job if necessary.
    *
-   * @param mayStart false while the specs of the jobs may be about to change
+   * @param mayStart false if no run may be started yet, because the specs of the jobs may be about
+   *     to change
    */
   static Progress advance(Transaction tx, Service service, Hold hold, boolean mayStart) {
     Map<String, Integer> first = new LinkedHashMap<>(hold.firstRuns());
@@ -122,7 +132,7 @@ final class ReleaseJobs {
         continue;
       }
       Service job = find(tx, service, name);
-      // A job that was removed and created again counts from 1.
+      // A job that was removed and created again numbers its runs from 1.
       int from = first.merge(name, nextRun(job), Math::min);
       Hold noted = hold.withJobs(first, completed);
       if (job == null || !job.spec().mode().isJob()) {
@@ -155,8 +165,9 @@ final class ReleaseJobs {
   }
 
   /**
-   * A run that counts and has completed what the job runs now; else the last one that counts, if it
-   * has the job's current spec; else null.
+   * Returns the run that determines a job's result for a release, considering only runs numbered
+   * {@code from} or higher. This is a completed run whose spec is equivalent to the job's current
+   * spec, or else the latest run if it has the current spec. Returns null if there is neither.
    */
   private static @Nullable JobRun decisive(Service job, JobStatus status, int from) {
     for (JobRun run : status.runs()) {

@@ -27,17 +27,23 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Takes held releases through their stages: jobs, canaries, promotion. After that the {@link
- * Updater} rolls out what is left.
+ * Advances held releases through their stages: jobs, canaries and promotion. After the promotion,
+ * the {@link Updater} replaces the remaining tasks.
  *
- * <p>Each step is derived from the stored {@link Hold} and is one write, so that a new leader
- * continues where the last one stopped.
+ * <p>Each step is derived from the stored {@link Hold} and written atomically, so a new leader
+ * continues where the previous leader stopped.
  */
 final class Releases {
-  /** The docker CLI deploys a stack service by service: a job's new spec may be yet to come. */
+  /**
+   * The delay before the release jobs of a stack's service start. The docker CLI deploys a stack
+   * one service at a time, so the new spec of a job may arrive after the service.
+   */
   private static final Duration REST_OF_STACK = Duration.ofSeconds(2);
 
-  /** No canary is promoted or offered sooner: its code may fail on the first line. */
+  /**
+   * The minimum time that canaries must be ready before they are promoted or offered for approval.
+   * Faulty code often fails immediately after the start.
+   */
   private static final Duration MIN_HEALTHY = Duration.ofSeconds(1);
 
   private final Control control;
@@ -57,7 +63,10 @@ final class Releases {
     }
   }
 
-  /** As {@link Reconciler#reconcile}. */
+  /**
+   * Advances the held releases that the changes affect. The contract is that of {@link
+   * Reconciler#reconcile}.
+   */
   void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.after() instanceof Service service) {
@@ -94,14 +103,17 @@ final class Releases {
       held.remove(id);
       store(tx, Canaries.resize(tx, service, 0));
     } else {
-      if (service.hold().stage() == Stage.JOBS) { // each hold begins there
+      if (service.hold().stage() == Stage.JOBS) { // Every hold starts in this stage.
         dropSuccessors(tx, service);
       }
       runJobs(tx, service, service.hold());
     }
   }
 
-  /** Removes the tasks that an earlier roll-out has prepared, and that have not taken over. */
+  /**
+   * Removes the replacement tasks that an earlier roll-out has created but that have not taken over
+   * yet.
+   */
   private static void dropSuccessors(Transaction tx, Service service) {
     for (Task task : tx.tasksOf(service.id())) {
       if (task.isDesiredAlive()
@@ -116,7 +128,9 @@ final class Releases {
   private void runJobs(Transaction tx, Service service, Hold hold) {
     boolean jobsDone = hold.completedJobs().containsAll(service.spec().effectiveUpdate().before());
     if (hold.stage() == Stage.FAILED && jobsDone) {
-      return; // a canary has failed; after the failure of a job, a new spec of that is tried
+      // A failed canary needs a user's decision. Only a failed job is retried, when its spec
+      // changes.
+      return;
     }
     boolean settled =
         jobsDone
@@ -134,7 +148,8 @@ final class Releases {
           State.UPDATING,
           "waits for " + jobs.awaited());
     } else if (hold.stableVersion() == 0) {
-      tx.put(present.withoutHold().withoutUpdateStatus()); // there is nothing to replace
+      // This is the service's first release, so there are no tasks to replace.
+      tx.put(present.withoutHold().withoutUpdateStatus());
     } else {
       runCanaries(tx, Canaries.resize(tx, present, Canaries.wanted(tx, present)), jobs.hold());
     }
@@ -170,7 +185,10 @@ final class Releases {
     }
   }
 
-  /** The canary is removed, and this is what remains of its failure. */
+  /**
+   * Returns the error of a failed canary for the service's status message. The message is the only
+   * trace of the failure, because the canary task is removed.
+   */
   private static String error(Task failed) {
     String error = Disclosure.summary(failed.status()).err();
     return error.isEmpty() ? "which has ended" : error;
@@ -223,7 +241,10 @@ final class Releases {
     }
   }
 
-  /** Whether a wait is over; if not, the service is looked at again then. */
+  /**
+   * Checks whether {@code wait} has elapsed since a timestamp. If not, schedules another check of
+   * the service for that time.
+   */
   private boolean isDue(Service service, Instant since, Duration wait) {
     Duration left = ClockSteps.remaining(control, since, wait);
     if (left.compareTo(Duration.ZERO) <= 0) {

@@ -6,11 +6,14 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.store.Transaction;
 
-/** Deletes a node whose place another one has taken. Its fenced tasks keep their leases. */
+/**
+ * Deletes a manager node after a new member has replaced it. The fenced tasks of the deleted node
+ * keep their leases.
+ */
 final class ReplacedNodes {
   private ReplacedNodes() {}
 
-  /** Looks at a node that has changed. */
+  /** Deletes the node if it has been replaced and is not ready. */
   static void consider(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     if (node != null

@@ -21,11 +21,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services with a number of interchangeable tasks.
+ * Keeps a replicated service at its desired number of tasks, and replaces tasks that terminate or
+ * must leave their node.
  *
- * <p>Slots are numbered from 1, new ones take the lowest free number, and they stay when their
- * tasks change. When there are too many, those go first whose task is broken, then those whose task
- * has yet to start, then those whose node has most of the service's tasks.
+ * <p>Slots are numbered from 1, and persist when their tasks are replaced. A new slot takes the
+ * lowest free number. On scale-down, slots with a broken task are removed first, then slots whose
+ * task has not started, and then slots on the nodes with the most tasks of the service.
+ *
+ * <p>A large change may not fit into one transaction, so this class keeps a plan of the remaining
+ * work for each service. It runs on the leader's loop as part of {@link ServiceOrchestrator}.
  */
 final class ReplicatedServices {
   private static final Reason ENDED = new Reason.Stopped("ended");
@@ -36,7 +40,7 @@ final class ReplicatedServices {
   private final LostNodes lost;
   private final Map<ServiceId, Plan> plans = new LinkedHashMap<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   ReplicatedServices(RestartSupervisor restarts, LostNodes lost) {
@@ -52,14 +56,15 @@ final class ReplicatedServices {
     plans.clear();
   }
 
-  /**
-   * Drops what was planned for a service, because something has changed that it did not foresee.
-   */
+  /** Discards the cached plan of a service, because a change has made the plan obsolete. */
   void replan(ServiceId service) {
     plans.remove(service);
   }
 
-  /** Brings the number of slots to {@code replicas}; returns whether it could finish. */
+  /**
+   * Adjusts the number of slots to {@code replicas} and repairs their tasks. Returns false if the
+   * transaction became full before all work was done.
+   */
   boolean reconcile(Transaction tx, Service service, int replicas) {
     Plan plan = plans.get(service.id());
     if (plan == null || plan.specVersion != service.specVersion()) {
@@ -74,7 +79,10 @@ final class ReplicatedServices {
     return done;
   }
 
-  /** Gives each canary slot its task, in a service of any mode; returns whether it could finish. */
+  /**
+   * Ensures that each canary slot has a task, for a service of any mode. Returns false if the
+   * transaction became full before all work was done.
+   */
   boolean fillCanaries(Transaction tx, Service service) {
     for (int number : service.hold() == null ? List.<Integer>of() : service.canarySlots()) {
       if (tx.isFull()) {
@@ -138,8 +146,8 @@ final class ReplicatedServices {
   }
 
   /**
-   * The numbers of slots to be filled: first of those that are empty and have a past, which are
-   * taken out of {@code unused}.
+   * Returns the numbers of the slots that must be filled. Empty slots that still have a task
+   * history are reused first, and are removed from {@code unused}.
    */
   private static int[] missing(
       Service service, List<UsedSlot> used, List<SlotKey> unused, int replicas) {
@@ -162,8 +170,8 @@ final class ReplicatedServices {
   }
 
   /**
-   * The task that keeps a slot in use: one that shall run, or the last one if the policy wants no
-   * successor.
+   * Returns the task that keeps a slot in use, or null if the slot is empty. This is a task that
+   * should be running, or the slot's last task if the restart policy allows no replacement.
    */
   private @Nullable Task occupant(Transaction tx, Service service, List<Task> tasks) {
     Task alive = null;
@@ -181,7 +189,9 @@ final class ReplicatedServices {
         : null;
   }
 
-  /** The slots to give up, as the tail of {@code used}. */
+  /**
+   * Sorts {@code used} so that the slots to remove come last, and returns a view of those slots.
+   */
   private static List<UsedSlot> surplus(List<UsedSlot> used, int replicas) {
     used.sort(
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
@@ -193,11 +203,15 @@ final class ReplicatedServices {
     }
     used.sort(
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
-            .thenComparingInt(slot -> slot.copy)); // stable
+            // The sort is stable, so ties keep the slot order.
+            .thenComparingInt(slot -> slot.copy));
     return used.subList(replicas, used.size());
   }
 
-  /** 0 for a task that does its work, 1 for one on its way there, 2 for one that is broken. */
+  /**
+   * Ranks a task for scale-down. Returns 0 if the task is ready, 1 if it is starting, and 2 if it
+   * has terminated, is waiting to be started, or runs without being ready.
+   */
   private static int health(Task task) {
     if (task.status().isReady()) {
       return 0;
@@ -210,10 +224,14 @@ final class ReplicatedServices {
     return task.isDesiredAlive() && (task.state().isTerminal() || LostNodes.holds(tx, task));
   }
 
-  /** Replaces tasks of a slot that have ended or that must leave their node. */
+  /**
+   * Replaces the tasks of a slot that have terminated or must leave their node, and stops duplicate
+   * tasks in the slot.
+   */
   void repair(Transaction tx, Service service, SlotKey slot) {
     for (Task each : tx.tasksIn(service.id(), slot)) {
-      Task task = tx.task(each.id()); // as it is now: the move of one may end another
+      // Read the task again, because moving an earlier task may have stopped this one.
+      Task task = tx.task(each.id());
       if (task != null && task.isDesiredAlive()) {
         if (task.state().isTerminal()) {
           replaceEnded(tx, service, task);
@@ -234,7 +252,8 @@ final class ReplicatedServices {
 
   private void replaceLost(Transaction tx, Service service, Task task, NodeId node) {
     Node from = tx.node(node);
-    if (!Takeovers.predecessors(tx, task).isEmpty()) { // it has not begun its work
+    // The task has not taken over yet, so it needs no gradual move.
+    if (!Takeovers.predecessors(tx, task).isEmpty()) {
       restarts.restart(tx, service, task, LostNodes.reason(from, node), "");
       return;
     }
@@ -260,7 +279,9 @@ final class ReplicatedServices {
     }
   }
 
-  /** What is to be done to a service; one transaction may not suffice for it. */
+  /**
+   * The remaining steps for scaling and repairing a service, which may take several transactions.
+   */
   private static final class Plan {
     private final long specVersion;
     private final ArrayDeque<Drop> drops = new ArrayDeque<>();

@@ -8,11 +8,14 @@ import io.swarm4j.model.internal.ComposeProject;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What has been tried in each slot, for the slots that have tasks. */
+/** Holds the {@link RestartHistory} of each slot that has tasks. */
 final class RestartHistories {
   private final Map<ServiceId, Map<SlotKey, RestartHistory>> histories = new LinkedHashMap<>();
 
-  /** The history of a slot under a spec, which may have just begun. */
+  /**
+   * Returns the restart history of a slot. Starts a new history if the spec version or job run
+   * differs from the recorded one.
+   */
   RestartHistory of(ServiceId service, SlotKey slot, long specVersion, int iteration) {
     Map<SlotKey, RestartHistory> slots =
         histories.computeIfAbsent(service, id -> new LinkedHashMap<>());
@@ -24,7 +27,7 @@ final class RestartHistories {
     return history;
   }
 
-  /** Whether the policy would refuse a successor of a task that has ended. */
+  /** Checks whether the restart policy forbids a replacement of a terminated task. */
   boolean isFinal(Service service, Task ended) {
     RestartHistory history = histories.getOrDefault(service.id(), Map.of()).get(ended.slot());
     if (history == null || !history.isOf(service.specVersion(), ended.iteration())) {
@@ -35,7 +38,7 @@ final class RestartHistories {
             service.spec().task().effectiveRestart(), ended, service.spec().mode().isJob());
   }
 
-  /** The slot of a task has no task any more. */
+  /** Discards the history of a slot after its last task was deleted. */
   void forgetSlot(Task last) {
     Map<SlotKey, RestartHistory> slots = histories.get(last.serviceId());
     if (slots != null) {

@@ -9,22 +9,25 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 
 /**
- * What happened in one slot under one spec version, in one run if it is a job: when it was
- * restarted, and how often it failed quickly in a row.
+ * Records when the task of one slot was restarted, and how many consecutive tasks failed quickly. A
+ * history covers one spec version and, for a job, one run.
  */
 final class RestartHistory {
   private final long specVersion;
   private final int iteration;
 
-  /** The newest restarts, as many as the policy allows: older ones can not change its verdict. */
+  /**
+   * The times of the latest restarts. At most {@code maxAttempts} are kept, because older restarts
+   * cannot affect the policy's decision.
+   */
   private final ArrayDeque<Instant> restarts = new ArrayDeque<>(0);
 
   private int quickFailures;
 
   /**
-   * Without restarts so far.
+   * Creates an empty history.
    *
-   * @param iteration run of a job; 0 otherwise
+   * @param iteration the number of the job run, or 0 if the service is not a job
    */
   RestartHistory(long specVersion, int iteration) {
     this.specVersion = specVersion;
@@ -36,8 +39,9 @@ final class RestartHistory {
   }
 
   /**
-   * Whether the policy wants another task after {@code ended}. It judges what a task did by itself;
-   * one that had to leave its node always has a successor.
+   * Checks whether the restart policy allows a replacement of {@code ended}. The policy applies
+   * only to a task that exited or failed on its own. A task that was stopped or lost with its node
+   * is always replaced.
    */
   boolean allows(RestartPolicy policy, Task ended, boolean job) {
     if (!endedByItself(ended)) {
@@ -55,9 +59,10 @@ final class RestartHistory {
   }
 
   /**
-   * Restarts that count against the policy.
+   * Returns the number of restarts within the policy's window.
    *
-   * @param at when the manager heard of the end; the node's clock may differ
+   * @param at the end of the window, which is when the manager recorded the task's termination; the
+   *     node's timestamp is not used because its clock may differ
    */
   private long countedRestarts(RestartPolicy policy, Instant at) {
     if (policy.window().isZero()) {
@@ -69,7 +74,10 @@ final class RestartHistory {
         .count();
   }
 
-  /** Notes that a task ended, which is an attempt, or had to, and another one took its place. */
+  /**
+   * Records that {@code old} was replaced. This counts as a restart attempt only if the task exited
+   * or failed on its own.
+   */
   void restarted(RestartPolicy policy, Task old, Instant at) {
     if (policy.maxAttempts() > 0 && endedByItself(old)) {
       restarts.add(at);
@@ -82,7 +90,10 @@ final class RestartHistory {
     quickFailures = stable || !endedByItself(old) ? 0 : quickFailures + 1;
   }
 
-  /** Whether a task has completed or failed, rather than been ended by or for its node. */
+  /**
+   * Checks whether a task completed, failed or was rejected on its own, as opposed to being shut
+   * down or lost with its node.
+   */
   static boolean endedByItself(Task task) {
     return task.state().isTerminal()
         && task.state() != TaskState.SHUTDOWN
@@ -90,7 +101,10 @@ final class RestartHistory {
         && !(task.state() == TaskState.FAILED && LostNodes.isCutOff(task));
   }
 
-  /** Quick failures in a row. */
+  /**
+   * Returns the number of consecutive tasks that terminated on their own before the backoff policy
+   * considered them stable.
+   */
   int quickFailures() {
     return quickFailures;
   }

@@ -25,8 +25,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces tasks in their slot under the restart policy: the new task is made at once, prepares
- * itself, and runs when the delay has passed and the old one is gone.
+ * Replaces tasks in their slots according to the restart policy. The replacement is created
+ * immediately, so that its node can prepare it. It starts when the restart delay has passed and the
+ * old task has terminated.
+ *
+ * <p>This reconciler owns the restart histories, the pending starts, and the takeovers and moves in
+ * progress. None of these is stored. A new leader rebuilds them from the tasks in each slot, so it
+ * knows only the restarts whose tasks are still retained. All methods run on the leader's loop.
  */
 public final class RestartSupervisor implements Reconciler {
   private final RestartHistories histories = new RestartHistories();
@@ -35,10 +40,13 @@ public final class RestartSupervisor implements Reconciler {
   private final Moves moves = new Moves(this);
   private BiConsumer<Task, Transaction> overdueListener = (task, tx) -> {};
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  /** Has {@code listener} replace a task that has ended while it {@link #waits}, in its turn. */
+  /**
+   * Sets the listener that replaces a task that terminated during its {@linkplain #waits restart
+   * delay}. The listener is called when the delay has passed.
+   */
   void onOverdue(BiConsumer<Task, Transaction> listener) {
     overdueListener = listener;
   }
@@ -62,7 +70,7 @@ public final class RestartSupervisor implements Reconciler {
             takeovers.consider(tx, task);
           }
         } else if (tasks.get(0).state() == TaskState.NEW) {
-          takeovers.consider(tx, tasks.get(0)); // it may compete for an address
+          takeovers.consider(tx, tasks.get(0)); // The task may be competing for an IP address.
         }
       }
     }
@@ -140,8 +148,9 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * A task that cannot end keeps its slot only if that is fenced, or if the restart policy has to
-   * know how it ends.
+   * Handles a task whose program has exited or was killed but cannot terminate completely, for
+   * example because a thread ignores interrupts. The slot's next task need not wait for it, unless
+   * the task is fenced or the restart policy depends on how the task terminates.
    */
   private void lingers(Transaction tx, TaskId id) {
     Task task = tx.task(id);
@@ -169,21 +178,23 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Whether a task waits for the delay of its slot to pass, even if it has ended: then it is not to
-   * be replaced sooner, or what can not be prepared would be tried again without any pause.
+   * Checks whether a task's restart delay is still running, even if the task has already
+   * terminated. Such a task must not be replaced before the delay has passed. Otherwise a task that
+   * fails during preparation would be retried in a tight loop.
    */
   boolean waits(Task task) {
     return starts.delays(task.id());
   }
 
   /**
-   * Makes sure that {@code old} ends, and that another task takes its slot if the policy wants one.
+   * Stops {@code old} if it is still running, and creates a replacement in its slot if the restart
+   * policy allows that.
    *
-   * <p>While a roll-out is paused, that is one of the same release: to move a task is no step of
-   * it.
+   * <p>While a roll-out is paused, a task that did not terminate on its own is replaced with the
+   * same release, because moving a task is not a step of the roll-out.
    *
-   * @param cause why it must end; of no account if it has ended by itself
-   * @return the new task, or null if the slot stays as it is
+   * @param cause the reason for stopping the task; ignored if the task has already terminated
+   * @return the new task, or null if no replacement was created
    */
   @Nullable Task restart(Transaction tx, Service present, Task old, Reason cause, String err) {
     TaskWrites.shutDown(tx, old, cause, err);
@@ -192,14 +203,16 @@ public final class RestartSupervisor implements Reconciler {
       return null;
     }
     if (Takeovers.isOneOfSeveral(tx, old)) {
-      return null; // the one before it has the slot; its replacement is tried again later
+      return null; // The task's predecessor still runs in the slot. The takeover is retried later.
     }
     Service service = ServiceWrites.forSuccessorOf(tx, present, old);
     RestartPolicy policy = service.spec().task().effectiveRestart();
     RestartHistory history =
         histories.of(service.id(), old.slot(), service.specVersion(), old.iteration());
     boolean replaced =
-        OutdatedTasks.isOutdated(tx, service, old); // how it ended tells nothing of the next
+        // The restart policy does not apply to an outdated task, because its replacement runs a
+        // different spec.
+        OutdatedTasks.isOutdated(tx, service, old);
     if (!replaced
         && !ComposeProject.replaces(service.spec(), old)
         && !history.allows(policy, old, service.spec().mode().isJob())) {
@@ -229,8 +242,8 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * A task has ended by itself that others may be about to take over from: they take its place if
-   * the policy wants another task at all.
+   * Handles a task that terminated on its own while it was being moved. Its prepared successors
+   * take its place if the restart policy allows another task, and are removed otherwise.
    */
   private void endedBeforeItsMove(Transaction tx, Service service, Task old) {
     List<Task> moves = Takeovers.movesOf(tx, old);
@@ -246,22 +259,28 @@ public final class RestartSupervisor implements Reconciler {
     }
   }
 
-  /** Puts a new task in a slot as soon as all that is ending there has ended. */
+  /**
+   * Creates a task in a slot. The task starts once all stopping tasks of the slot have terminated.
+   */
   Task fill(Transaction tx, Service service, SlotKey slot) {
     return fill(tx, service, slot, 0);
   }
 
   /**
-   * The same for a run of a job; those of earlier runs are waited for, too.
+   * Creates a task in a slot for a run of a job. The task starts once all stopping tasks of the
+   * slot, including those of earlier runs, have terminated.
    *
-   * @param iteration number of the run; 0 if the service is no job
+   * @param iteration the number of the run, or 0 if the service is not a job
    */
   Task fill(Transaction tx, Service service, SlotKey slot, int iteration) {
     List<Task> ending = PendingStarts.endingIn(tx, service.id(), slot);
     return fillAfter(tx, service, slot, iteration, ending);
   }
 
-  /** Puts a new task in a slot as soon as others there have ended, which are told to. */
+  /**
+   * Creates a task in a slot that starts once the {@code ending} tasks have terminated. The caller
+   * is responsible for stopping those tasks.
+   */
   Task fillAfter(Transaction tx, Service service, SlotKey slot, int iteration, List<Task> ending) {
     if (ending.isEmpty()) {
       return NewTasks.create(control, tx, service, slot, iteration);
@@ -273,29 +292,33 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Whether the policy would refuse a successor of a task that has ended, so that it keeps its
-   * slot. Each new spec gives new attempts; where the condition wants no other task, one comes once
-   * a spec asks to replace the last.
+   * Checks whether a terminated task remains the last task of its slot, because the restart policy
+   * allows no replacement. A new spec version resets the count of attempts. If the restart
+   * condition forbids restarts, the task is replaced only when a new spec makes it outdated.
    */
   boolean isFinal(State state, Service service, Task ended) {
     return !OutdatedTasks.isOutdated(state, service, ended)
         && histories.isFinal(service.forSlot(ended.slot()), ended);
   }
 
-  /** Looks at a task that may have been ready to take over for long, but was held up. */
+  /**
+   * Checks again whether a successor can take over, for example after a paused roll-out has
+   * resumed.
+   */
   void resume(Transaction tx, Task next) {
     takeovers.consider(tx, next);
   }
 
-  /** Tasks that have to leave their nodes. */
+  /** Returns the component that moves tasks off their nodes. */
   Moves moves() {
     return moves;
   }
 
   /**
-   * Moves a task to a node that has fewer, in its turn, while the swarm is rebalanced.
+   * Queues a task to be moved to a less loaded node as part of a rebalancing.
    *
-   * @return false if it stays, since it is replaced anyway or its last successor has just failed
+   * @return false if the task is not moved, because its service is removed, it already has a
+   *     successor, or its last successor has just failed
    */
   public boolean rebalance(Transaction tx, Task task, Node to) {
     Service service = tx.service(task.serviceId());
@@ -307,15 +330,16 @@ public final class RestartSupervisor implements Reconciler {
     return true;
   }
 
-  /** Whether a task that is to move has a successor, or gets one in its turn. */
+  /** Checks whether a task has a successor or is queued for a move. */
   public boolean isMoving(State state, Task task) {
     return moves.isMoving(state, task);
   }
 
   /**
-   * Puts a new task beside living ones of its slot, to take over from them.
+   * Creates a task that takes over from the {@code earlier} tasks of its slot, which keep running
+   * for now.
    *
-   * @param node where it is to run; null for any
+   * @param node the node on which the new task must run, or null for any node
    */
   Task succeed(
       Transaction tx,
@@ -342,7 +366,11 @@ public final class RestartSupervisor implements Reconciler {
         : new Reason.AwaitingPredecessor(awaited.iterator().next());
   }
 
-  /** A failover time leaves no room for a delay after a task that has not ended by itself. */
+  /**
+   * Returns the restart delay after {@code old}, including the backoff for quick failures. There is
+   * no delay if the task's node is drained. In a swarm with a failover time, there is also no delay
+   * unless the task terminated on its own, because a delay would exceed that time.
+   */
   private static Duration delay(
       Transaction tx, RestartPolicy policy, RestartHistory history, @Nullable Task old) {
     if (tx.cluster().spec().failover() != null

@@ -18,30 +18,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives nodes the role that operators want for them. A new manager gets its role first, then a
- * certificate, and takes part when it asks to; a manager that shall be none is taken out of the
- * group first, and loses its certificate then, so that only managers vote.
+ * Promotes and demotes nodes to the role in their spec.
+ *
+ * <p>A new manager first gets the role, then a manager certificate, and joins the Raft group when
+ * it asks to. A demoted manager is first removed from the Raft group, and only then loses its role
+ * and certificate. This order ensures that only managers vote.
  */
 public final class RoleChanges implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(RoleChanges.class);
 
-  /** How long to wait before a removal that was refused is tried again, as in Docker. */
+  /**
+   * The delay before a failed removal from the Raft group is retried. Docker uses the same delay.
+   */
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final Function<NodeId, CompletionStage<Void>> remove;
 
   /**
-   * Those that become workers, with the version that their record had when they were last taken
-   * out.
+   * The managers that are being demoted, each with the version that its node record had when its
+   * removal from the Raft group began.
    */
   private final Map<NodeId, Long> leaving = new HashMap<>();
 
   private @Nullable Control control;
 
   /**
-   * Follows the state.
+   * Creates the reconciler.
    *
-   * @param remove takes a manager out of the group; does not block
+   * @param remove removes a manager from the Raft group; must not block
    */
   public RoleChanges(Function<NodeId, CompletionStage<Void>> remove) {
     this.remove = remove;
@@ -88,7 +92,7 @@ public final class RoleChanges implements Reconciler {
     }
     NodeId id = node.id();
     leaving.put(id, node.meta().version());
-    asked // after those that were let in before
+    asked // Wait for the commit, so that the removal follows any earlier admission to the group.
         .committed()
         .thenCompose(done -> remove.apply(id))
         .whenComplete(
@@ -111,9 +115,12 @@ public final class RoleChanges implements Reconciler {
   }
 
   /**
-   * A node that has changed since may have come back into the group as the manager that it still
-   * is, and is taken out again: none that becomes a worker is left in the group. If it shall be a
-   * manager again it is one anew, once everybody can have seen that it was none.
+   * Makes a node a worker after it has been removed from the Raft group. If the node's record has
+   * changed since the removal began, the node may have rejoined, so it is removed again first. A
+   * worker is thus never left in the group.
+   *
+   * <p>If the node has been promoted again in the meantime, that takes effect only after the
+   * demotion is committed, so that all nodes can observe it.
    */
   private void demote(Transaction tx, NodeId id) {
     Long version = leaving.remove(id);

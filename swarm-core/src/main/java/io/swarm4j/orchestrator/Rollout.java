@@ -31,14 +31,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One roll-out under way: replaces the tasks of slots, at most {@code parallelism} at a time, and
- * tells when it is through or has failed.
+ * Executes one update or rollback of a service. It replaces the tasks of at most {@code
+ * parallelism} slots at a time, and reports completion or failure to its {@link Outcome}.
  *
- * <p>A task that runs is replaced once its successor has a place, be it the one that it leaves, and
- * is prepared there; until then it keeps running, and the others need not wait for it. What counts
- * as a failure is a task that ends by itself, not one that has to move.
+ * <p>A running task is stopped only after its successor has been scheduled and prepared, possibly
+ * on the same node. If the successor cannot be scheduled, the old task keeps running and the
+ * roll-out continues with the other slots. A roll-out can therefore stall, but does not stop a task
+ * for a replacement that cannot be scheduled. Only a new task that terminates on its own counts as
+ * a failure, not a task that has to move.
  *
- * <p>Once stopped it does nothing any more.
+ * <p>This class owns the queue of slots, the replacements in progress and the failure counts. None
+ * of these is stored, so the {@link Updater} of a new leader creates a new instance from the state.
+ * It is confined to the leader's loop, and starts no further replacements after {@link #stop}.
  */
 final class Rollout {
   private static final Duration BEYOND_DELAY = Duration.ofSeconds(1);
@@ -53,7 +57,7 @@ final class Rollout {
   private final boolean rollback;
   private final ArrayDeque<SlotKey> waiting;
 
-  /** Slots that were passed over, since there was no place for their next task. */
+  /** The slots that were skipped because no node could take their new task. */
   private final Set<SlotKey> withoutPlace = new TreeSet<>();
 
   private Set<SlotKey> toldToWait = Set.of();
@@ -61,10 +65,13 @@ final class Rollout {
   private int total;
   private final Map<TaskId, Replacement> byNewTask = new LinkedHashMap<>();
 
-  /** Slots whose new task has failed, with how often. */
+  /** The number of failed new tasks in each slot. */
   private final Map<SlotKey, Integer> failures = new HashMap<>();
 
-  /** Slots whose new task has failed beside the old one, which runs on; they are tried again. */
+  /**
+   * The slots that are waiting for a retry, because their new task failed while the old task kept
+   * running.
+   */
   private final Set<SlotKey> retried = new HashSet<>();
 
   private int busy;
@@ -72,27 +79,36 @@ final class Rollout {
   private boolean settling;
   private boolean finishing;
 
-  /** Whether all slots are through, and no task of the new spec has run yet. */
+  /** Whether all slots have been processed, but no task of the new spec has run yet. */
   private boolean unproven;
 
   private boolean ran;
 
   private Instant lastProgress;
 
-  /** Who hears how a roll-out came out; it is told once, and only if it was not stopped. */
+  /**
+   * Receives the progress and the result of a roll-out. Completion or failure is reported at most
+   * once, and not after the roll-out was stopped.
+   */
   interface Outcome {
     void completed(Transaction tx, Rollout rollout);
 
-    /** Nothing is left to do but for these slots, whose next task has no place; or again more. */
+    /**
+     * Called when the set of slots that block the roll-out changes. These are the slots whose new
+     * task cannot be scheduled. The set is empty while other slots are still being replaced.
+     */
     void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots);
 
-    /** Nothing is left to do, but no task of the new spec has run; or now one has. */
+    /**
+     * Called with {@code still} set to true when all slots have been processed but no task of the
+     * new spec has run yet, and with false when that is no longer the case.
+     */
     void unproven(Transaction tx, Rollout rollout, boolean still);
 
     void failed(Transaction tx, Rollout rollout, String cause);
   }
 
-  /** A slot whose task is being replaced. */
+  /** The progress of replacing the task of one slot. */
   private static final class Replacement {
     private final SlotKey slot;
 
@@ -105,10 +121,11 @@ final class Rollout {
   }
 
   /**
-   * A roll-out that has not begun.
+   * Creates a roll-out, which begins when {@link #start} is called.
    *
-   * @param order what {@code policy} asks for, or what is possible instead
-   * @param dirty the slots to be replaced, in this order
+   * @param order the update order to use, which differs from the order in {@code policy} if
+   *     start-first is impossible
+   * @param dirty the slots to replace, in order
    */
   Rollout(
       Control control,
@@ -136,12 +153,18 @@ final class Rollout {
     return service;
   }
 
-  /** Whether a service whose spec has changed is still at what is rolled out here. */
+  /**
+   * Checks whether this roll-out still applies to a changed service. This requires the same release
+   * and the same direction, update or rollback.
+   */
   boolean isOf(Service present, boolean isRollback) {
     return rollback == isRollback && OutdatedTasks.isOfSameRelease(spec, present.spec());
   }
 
-  /** Continues under another policy. */
+  /**
+   * Continues the roll-out with a changed spec of the same release, and with that spec's policy and
+   * order.
+   */
   void follow(Service present, UpdatePolicy newPolicy, UpdateOrder newOrder) {
     boolean otherDeadline =
         !Objects.equals(policy.progressDeadline(), newPolicy.progressDeadline());
@@ -161,7 +184,7 @@ final class Rollout {
     return rollback;
   }
 
-  /** Ends the roll-out, wherever it stands. */
+  /** Stops the roll-out without reporting a result. */
   void stop() {
     stopped = true;
   }
@@ -172,7 +195,7 @@ final class Rollout {
         && (policy.parallelism() == 0 || busy < policy.parallelism());
   }
 
-  /** Begins. */
+  /** Starts the progress deadline and the first replacements. */
   void start(Transaction tx) {
     limitPauses();
     step(tx);
@@ -185,7 +208,10 @@ final class Rollout {
     }
   }
 
-  /** Begins with as many slots as may be in work. */
+  /**
+   * Starts as many replacements as the parallelism allows. Once all slots are done, schedules the
+   * completion of the roll-out.
+   */
   void step(Transaction tx) {
     Service present = tx.service(service);
     if (present == null || present.hold() != null) {
@@ -207,7 +233,7 @@ final class Rollout {
     }
     boolean proven = isProven(tx, present);
     if (!proven && tx.tasksOf(service).stream().noneMatch(Task::isDesiredAlive)) {
-      if (!settling) { // the restart policy has its say first
+      if (!settling) { // Give the restart policy time to create new tasks before failing.
         settling = true;
         control.after(monitor(), this::giveUp);
       }
@@ -221,7 +247,10 @@ final class Rollout {
     }
   }
 
-  /** A roll-out does not complete before a task of it has run, unless it has none that could. */
+  /**
+   * Checks whether the roll-out may complete. This requires that a task of the new spec has run,
+   * unless the service has no such task that could run.
+   */
   private boolean isProven(Transaction tx, Service present) {
     ran = ran || RolloutProof.hasAnyRun(tx, present);
     return ran || !RolloutProof.hasAnyTried(tx, present);
@@ -240,7 +269,7 @@ final class Rollout {
     }
   }
 
-  /** Tells of the slots that have no place, as soon as only they remain. */
+  /** Reports the slots whose new task cannot be scheduled, once no other slot is being replaced. */
   private void tellWhoWaits(Transaction tx) {
     Set<SlotKey> held = new TreeSet<>();
     if (busy == 0 && !mayStartAnother()) {
@@ -252,18 +281,24 @@ final class Rollout {
     }
   }
 
-  /** Whether a place may come about by tasks that arrive, rather than by some that leave. */
+  /**
+   * Checks whether a skipped slot could become schedulable when other tasks are placed, because the
+   * service has affinity or topology rules.
+   */
   boolean seeksNeighbors() {
     return !withoutPlace.isEmpty() && spec.task().placement().hasRules();
   }
 
-  /** There may be room now that there was not before. */
+  /** Queues the skipped slots again, because a node may now have room for their new tasks. */
   void recheck() {
     waiting.addAll(withoutPlace);
     withoutPlace.clear();
   }
 
-  /** A slot is to be looked at that could not be replaced until now. */
+  /**
+   * Adds a slot that could not be replaced earlier, unless the slot is already part of this
+   * roll-out.
+   */
   void add(SlotKey slot) {
     if (!waiting.contains(slot)
         && !withoutPlace.contains(slot)
@@ -285,7 +320,7 @@ final class Rollout {
       return;
     }
     if (present != null && !isProven(tx, present)) {
-      step(tx); // it has got tasks meanwhile
+      step(tx); // The service has gained tasks in the meantime, and none has run yet.
     } else {
       stopped = true;
       outcome.completed(tx, this);
@@ -296,7 +331,10 @@ final class Rollout {
     return policy.failureAction() != FailureAction.CONTINUE;
   }
 
-  /** How long a new task is watched; a delay must not outlast it, or failures would be missed. */
+  /**
+   * Returns how long a new task is monitored for failure. The period is extended beyond the update
+   * delay if necessary, because failures during the delay would otherwise be missed.
+   */
   private Duration monitor() {
     return policy.delay().compareTo(policy.monitor()) < 0
         ? policy.monitor()
@@ -311,18 +349,18 @@ final class Rollout {
         if (OutdatedTasks.isOutdated(tx, present, task)) {
           old.add(task);
         } else {
-          begun = task; // by an earlier leader, or before a pause
+          begun = task; // This replacement was created by an earlier leader, or before a pause.
         }
       }
     }
     if (old.isEmpty() && (begun == null || RolloutProof.isAtWork(begun))) {
-      return; // the slot was refilled with the new spec, or given up, meanwhile
+      return; // The slot has been refilled with the new spec, or removed, in the meantime.
     }
     if (begun == null && Updater.isOnPausedNode(tx, slot)) {
       return;
     }
     List<Task> serving = old.stream().filter(task -> task.state() == TaskState.RUNNING).toList();
-    if (!serving.isEmpty()) { // the others have not begun their work, and never will
+    if (!serving.isEmpty()) { // Old tasks that are not running yet are no longer needed.
       old.stream().filter(task -> !serving.contains(task)).forEach(task -> retire(tx, task));
     }
     Task next = begun;
@@ -350,7 +388,10 @@ final class Rollout {
     }
   }
 
-  /** Puts a task beside those that serve now, to take over from them; null if it has no place. */
+  /**
+   * Creates the successor of the running tasks of a slot. Returns null if no node can take the
+   * successor.
+   */
   private @Nullable Task begin(Transaction tx, Service present, SlotKey slot, List<Task> serving) {
     PlacementCheck places = new PlacementCheck(tx, present);
     return places.canStartBeside(slot, serving)
@@ -358,7 +399,10 @@ final class Rollout {
         : beginInPlace(tx, present, places, serving);
   }
 
-  /** The same where a task has to end before the next one has room on its node. */
+  /**
+   * Creates a successor on the node of an old task, which must stop first to make room. Returns
+   * null if the successor would not fit there either.
+   */
   private @Nullable Task beginInPlace(
       Transaction tx, Service present, PlacementCheck places, List<Task> serving) {
     NodeId own = places.oneAfter(serving);
@@ -376,7 +420,7 @@ final class Rollout {
     TaskWrites.shutDown(tx, task, Updater.REPLACED, "");
   }
 
-  /** Follows a task of the service. */
+  /** Updates the progress of the roll-out after a task of its service has changed. */
   void taskChanged(Transaction tx, Task task) {
     followReplacement(tx, task);
     if (unproven && (!task.isDesiredAlive() || RolloutProof.hasRun(task))) {
@@ -408,7 +452,11 @@ final class Rollout {
     return task.state().isTerminal() && !RestartHistory.endedByItself(task);
   }
 
-  /** A new task that finds no place: the others need not wait for it, or the old one makes room. */
+  /**
+   * Handles a new task that the scheduler could not place, and does nothing for other tasks. The
+   * task is retried on its predecessor's node in the order stop-first if possible. Otherwise the
+   * roll-out continues with the other slots.
+   */
   private void hasNoPlace(Transaction tx, Replacement replacement, Task next) {
     if (replacement.settled || !TaskWaits.isRefused(next)) {
       return;
@@ -419,11 +467,12 @@ final class Rollout {
       settle(tx, replacement);
       return;
     } else if (TaskWaits.isForQuota(next)) {
-      return; // another node would not help
+      return; // Another node would not help, because the scope's quota is exhausted.
     }
     byNewTask.remove(next.id());
     Task later = null;
-    if (!Takeovers.isMove(next)) { // that of a move waits on, and with it the move's deadline
+    // The successor of a move is kept, so that the move's timeout continues to run.
+    if (!Takeovers.isMove(next)) {
       TaskWrites.remove(tx, next, "there was no place beside its predecessor");
       later =
           isInPlace(next) ? null : beginInPlace(tx, present, new PlacementCheck(tx, present), old);
@@ -462,7 +511,10 @@ final class Rollout {
     settle(tx, replacement);
   }
 
-  /** Has a slot whose old task runs on replaced later, unless all attempts are used up. */
+  /**
+   * Schedules a retry for a slot whose new task failed while the old task kept running, if the
+   * restart policy allows another attempt.
+   */
   private void tryAgain(SlotKey slot) {
     RestartPolicy restart = spec.task().effectiveRestart();
     int attempts = failures.getOrDefault(slot, 0);
@@ -495,7 +547,8 @@ final class Rollout {
   }
 
   /**
-   * The task is wanted no more, as when its node is drained: what counts is who takes its place.
+   * Handles a new task that was stopped or lost with its node, for example by a drain. This is not
+   * a failure, and the roll-out monitors the task's replacement instead.
    */
   private void moved(Transaction tx, Replacement replacement, Task task) {
     byNewTask.remove(task.id());
@@ -508,7 +561,7 @@ final class Rollout {
           && other.isDesiredAlive()
           && !OutdatedTasks.isOutdated(tx, present, other)) {
         byNewTask.put(other.id(), replacement);
-        if (RolloutProof.isAtWork(other)) { // it stood in for one that did not
+        if (RolloutProof.isAtWork(other)) { // The other task is already running as a stand-in.
           isRunning(tx, replacement);
         } else {
           replacement.runningSince = null;
@@ -522,7 +575,7 @@ final class Rollout {
     settle(tx, replacement);
   }
 
-  /** Frees the place of a slot that is done, once the delay has passed. */
+  /** Marks a replacement as done, and lets the next slot start after the update delay. */
   private void settle(Transaction tx, Replacement replacement) {
     if (replacement.settled) {
       return;

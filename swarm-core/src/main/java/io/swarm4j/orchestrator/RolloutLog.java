@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a service's records of its roll-outs. */
+/** Maintains the history of roll-outs that is stored with each service. */
 final class RolloutLog {
   private RolloutLog() {}
 
   /**
-   * The service with a record of the roll-out of its current spec, which begins or continues. One
-   * that was completed gets another record, for nodes that were paused until then.
+   * Returns a copy of the service whose history shows the roll-out of its current spec as in
+   * progress. An unfinished record is resumed. A completed roll-out gets a new record, which
+   * happens when nodes that were paused are updated later.
    */
   static Service begun(Service service, Instant now, boolean rollback, String why) {
     RolloutRecord last = last(service);
@@ -40,7 +41,10 @@ final class RolloutLog {
     return service.withRollouts(records);
   }
 
-  /** The service with the outcome of the roll-out of its current spec, if there is one. */
+  /**
+   * Returns a copy of the service whose history has the outcome of the current roll-out. Returns
+   * the service unchanged if there is no record of that roll-out.
+   */
   static Service ended(Service service, Instant now, Outcome outcome, String cause) {
     RolloutRecord last = last(service);
     return last == null || !(isOpen(last) || last.toVersion() == service.specVersion())
@@ -48,7 +52,10 @@ final class RolloutLog {
         : replaceLast(service, last.ended(outcome, now, cause.isEmpty() ? last.cause() : cause));
   }
 
-  /** The service whose last roll-out, if it is not over, gives way to another spec. */
+  /**
+   * Returns a copy of the service whose latest roll-out is marked as superseded by a new spec.
+   * Returns the service unchanged if that roll-out has already finished.
+   */
   static Service superseded(Service service, Instant now) {
     RolloutRecord last = last(service);
     if (last == null || !isOpen(last)) {
@@ -57,13 +64,16 @@ final class RolloutLog {
     return replaceLast(service, last.ended(Outcome.SUPERSEDED, now, last.cause()));
   }
 
-  /** Whether the last roll-out was paused, and no other release has followed. */
+  /** Checks whether the latest roll-out of a service is recorded as paused. */
   static boolean wasPaused(Service service) {
     RolloutRecord last = last(service);
     return last != null && last.outcome() == Outcome.PAUSED;
   }
 
-  /** Whether all tasks had the current spec once, even if there are old ones again. */
+  /**
+   * Checks whether a roll-out of the current spec has ever completed, even if the service has
+   * outdated tasks again.
+   */
   static boolean wasCompleted(Service service) {
     return service.rollouts().stream()
         .anyMatch(

@@ -9,17 +9,23 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.State;
 
-/** Tells whether the tasks of a release have shown that it can run. */
+/** Checks whether the tasks of a release have demonstrated that the release can run. */
 final class RolloutProof {
   private RolloutProof() {}
 
-  /** Whether a roll-out that has no task to replace is complete as it is. */
+  /**
+   * Checks whether a roll-out that has no task to replace can complete immediately. This is the
+   * case if the service has zero replicas, or a task of the current spec has already run.
+   */
   static boolean isNeedless(State state, Service service) {
     return (service.spec().mode() instanceof ServiceMode.Replicated mode && mode.replicas() == 0)
         || hasAnyRun(state, service);
   }
 
-  /** Whether a task of the current spec has run, and is not one of an earlier release. */
+  /**
+   * Checks whether any task that matches the current spec has run. Leftover tasks from an earlier
+   * deployment of an equivalent spec do not count.
+   */
   static boolean hasAnyRun(State state, Service service) {
     return state.tasksOf(service.id()).stream()
         .filter(task -> hasRun(task) && !isPast(state, service, task))
@@ -27,8 +33,8 @@ final class RolloutProof {
   }
 
   /**
-   * Whether a task is of an earlier spec than the roll-out, and is being removed, has failed or got
-   * a successor.
+   * Checks whether a task is a leftover from before the current roll-out. Such a task has an
+   * earlier spec version, and is being stopped, has failed or has been replaced.
    */
   private static boolean isPast(State state, Service service, Task task) {
     if (service.updateStatus() == null || task.specVersion() >= service.specVersion()) {
@@ -41,14 +47,20 @@ final class RolloutProof {
             .anyMatch(other -> other.generation() > task.generation()));
   }
 
-  /** Whether a task of the current spec is to run, or has failed to. */
+  /**
+   * Checks whether any task that matches the current spec should be running, or has terminated on
+   * its own.
+   */
   static boolean hasAnyTried(State state, Service service) {
     return state.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() || RestartHistory.endedByItself(task))
         .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
   }
 
-  /** Whether a task is at work, or has ended by itself after it had started and was healthy. */
+  /**
+   * Checks whether a task is running, or has terminated on its own after it had started and was
+   * healthy.
+   */
   static boolean hasRun(Task task) {
     TaskHealth health = task.status().health();
     return isAtWork(task)
@@ -57,7 +69,7 @@ final class RolloutProof {
             && (health == null || health.state() == TaskHealth.State.HEALTHY));
   }
 
-  /** Whether a task runs and listens on its declared ports. */
+  /** Checks whether a task is running and listens on its declared ports. */
   static boolean isAtWork(Task task) {
     return task.state() == TaskState.RUNNING
         && !(task.status().reason() instanceof Reason.AwaitingHealth);

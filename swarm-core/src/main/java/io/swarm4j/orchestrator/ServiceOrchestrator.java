@@ -22,8 +22,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps services at the tasks that they want: finds out which services and slots a change touches,
- * and lets the service's mode repair just those.
+ * Creates, replaces and removes tasks so that each service has the tasks that its spec requires.
+ *
+ * <p>This reconciler determines which services and slots a change affects, and delegates only those
+ * to {@link ReplicatedServices}, {@link GlobalServices} or {@link JobServices}. The cost of a
+ * change thus does not grow with the size of the swarm in the common case, but a new leader must
+ * check every service once. It owns the sets of affected services and slots, and runs on the
+ * leader's loop.
  */
 public final class ServiceOrchestrator implements Reconciler {
   private final Set<NodeId> unchecked = new LinkedHashSet<>();
@@ -39,7 +44,7 @@ public final class ServiceOrchestrator implements Reconciler {
   private final Set<ServiceId> heldRemovals = new LinkedHashSet<>();
   private @Nullable List<ServiceId> globals;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   private record Slot(ServiceId service, SlotKey key) {}
@@ -105,19 +110,22 @@ public final class ServiceOrchestrator implements Reconciler {
     }
   }
 
-  /** Whether the task of a job was through with its work before it heard that it shall end. */
+  /**
+   * Checks whether this change marks a job's task as complete. A task can complete after it was
+   * ordered to stop, if it finished before it received the order.
+   */
   private static boolean hasCompleted(@Nullable Task before, Task after) {
     return after.iteration() > 0
         && after.state() == TaskState.COMPLETE
         && (before == null || before.state() != TaskState.COMPLETE);
   }
 
-  /** Whether a task was out of reach that is not any more. */
+  /** Checks whether a task was marked as lost with its node before a change, and no longer is. */
   private static boolean isBack(@Nullable Task before, Task after) {
     return before != null && LostNodes.isCutOff(before) && !LostNodes.isCutOff(after);
   }
 
-  /** A task was deleted that was still wanted. */
+  /** Queues the repair of a slot whose task was deleted while it should still have been running. */
   private void refill(Task deleted, Transaction tx) {
     if (deleted.slot() instanceof SlotKey.OnNode) {
       touch(deleted, tx);
@@ -128,7 +136,8 @@ public final class ServiceOrchestrator implements Reconciler {
   }
 
   /**
-   * Has a task's slot looked at, or its whole service if the slots of that depend on each other.
+   * Queues a task's slot for repair. For a job, queues the whole service, because the slots of a
+   * run depend on each other.
    */
   private void touch(Task task, Transaction tx) {
     Service service = tx.service(task.serviceId());
@@ -176,7 +185,10 @@ public final class ServiceOrchestrator implements Reconciler {
     }
   }
 
-  /** Global services, looked up once for all nodes that change together. */
+  /**
+   * Returns the ids of the global services. The list is cached for one batch of changes, because
+   * many nodes can change at once.
+   */
   private List<ServiceId> globals(Transaction tx) {
     if (globals == null) {
       globals =
@@ -222,7 +234,10 @@ public final class ServiceOrchestrator implements Reconciler {
     }
   }
 
-  /** Returns whether all is done, rather than cut short because the transaction is full. */
+  /**
+   * Reconciles all slots of a service. Returns false if the transaction became full before all work
+   * was done.
+   */
   private boolean reconcileService(Transaction tx, Service service) {
     if (service.isRemoved()) {
       replicated.replan(service.id());

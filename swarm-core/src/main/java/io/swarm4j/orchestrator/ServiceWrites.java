@@ -27,20 +27,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways in which a service's spec changes.
+ * Provides the state changes that create, update, promote, abort and roll back a service.
  *
- * <p>What the tasks run is a release. A change that replaces no task, such as another number of
- * replicas, belongs to the release in force: while that is rolled out, or paused, it changes
- * neither the state of the roll-out nor the way back. And the way back of a release leads to the
- * last one that was rolled out to its end.
+ * <p>A <em>release</em> is a change of what the tasks run. A change that replaces no task, such as
+ * scaling, belongs to the current release. If that release is being rolled out or is paused, such a
+ * change alters neither the state of the roll-out nor the rollback target. The rollback target is
+ * the last release whose roll-out completed.
  *
- * <p>A new release is held if its update policy asks for that; {@link Releases} takes it from
- * there.
+ * <p>A new release is held if its update policy requires jobs, canaries or approval, and {@link
+ * Releases} then advances it.
+ *
+ * <p>This class is stateless. Its methods write only the service, and leave the tasks to the
+ * leader's reconcilers. They can therefore run in a request on any manager, but tasks change only
+ * after the method has returned.
  */
 public final class ServiceWrites {
   private ServiceWrites() {}
 
-  /** Stores a new service; its first tasks wait for the jobs that its update policy names. */
+  /**
+   * Stores a new service. If its update policy names jobs, the first tasks are created only after
+   * those jobs have completed.
+   */
   public static Service create(Transaction tx, ServiceId id, ServiceSpec spec) {
     Service service = tx.put(Service.create(id, spec));
     return spec.effectiveUpdate().before().isEmpty()
@@ -49,10 +56,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Puts a new spec in force. An equal spec changes nothing, but for a paused roll-out, which it
-   * resumes, as other policies do.
+   * Updates a service to a new spec. An equal spec changes nothing, except that it resumes a
+   * roll-out that was paused by a failure. A change of the update or rollback policy also resumes
+   * such a roll-out.
    *
-   * @return the service as stored
+   * @return the stored service
    */
   public static Service update(Transaction tx, Service service, ServiceSpec spec) {
     if (spec.equals(service.spec())) {
@@ -72,8 +80,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Whether a service that a follower has written begins a release without knowing of the last runs
-   * of its jobs. One of those would then count as its own.
+   * Checks whether a service that a follower has written starts a held release based on an outdated
+   * view of its jobs. Such a write must be rejected, because an earlier job run would count for the
+   * new release.
    */
   public static boolean overlooksRuns(Transaction newest, Service written) {
     Service present = newest.service(written.id());
@@ -84,12 +93,18 @@ public final class ServiceWrites {
         && !ReleaseJobs.areAhead(newest, written, hold);
   }
 
-  /** The service under another spec that belongs to the roll-out in progress. */
+  /**
+   * Returns a copy of the service with a new spec that belongs to the roll-out in progress, so that
+   * the rollback target stays the same.
+   */
   private static Service amend(Transaction tx, Service service, ServiceSpec spec) {
     return withSpec(tx, service, spec).withPreviousVersion(service.previousVersion());
   }
 
-  /** The service under a new release, which is held unless it is the stable one. */
+  /**
+   * Returns a copy of the service with a new release. The release is held if its update policy
+   * requires that, unless it is equivalent to the stable release.
+   */
   private static Service release(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = revise(tx, service, spec).withoutUpdateStatus().withAbandonedVersion(0);
     UpdatePolicy policy = spec.effectiveUpdate();
@@ -103,7 +118,9 @@ public final class ServiceWrites {
         : Holds.begun(tx, revised.withPreviousVersion(stable), stable, service.meta().version());
   }
 
-  /** Whether the current release is replacing tasks, and has shown that it can run. */
+  /**
+   * Checks whether the current release is being rolled out, and at least one of its tasks has run.
+   */
   private static boolean isSucceeding(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
     return service.hold() == null
@@ -113,10 +130,12 @@ public final class ServiceWrites {
   }
 
   /**
-   * Has tasks replaced for a new version of a secret or config. That is no release: no job runs for
-   * it, and it is not held. A release that is held stays so, and gets new canaries.
+   * Starts a rolling replacement of a service's tasks for a new version of a secret or config. This
+   * is not a new release, so no jobs run and nothing is held. A release that is already held stays
+   * held, and its canaries are replaced.
    *
-   * @param spec the current spec, with references to that version where they are pinned
+   * @param spec the service's current spec, in which pinned references already point to the new
+   *     version
    */
   public static Service renew(Transaction tx, Service service, ServiceSpec spec) {
     ServiceSpec renewed = spec.equals(service.spec()) ? forced(spec) : spec;
@@ -127,10 +146,10 @@ public final class ServiceWrites {
   }
 
   /**
-   * Lets a held release replace the old one, as soon as its jobs have completed and its canaries
-   * are ready.
+   * Promotes a held release, so that it replaces the old tasks as soon as its jobs have completed
+   * and its canaries are ready.
    *
-   * @throws ConflictException if no release is held, or it has failed
+   * @throws ConflictException if no release is held, or the held release has failed
    */
   public static Service promote(Transaction tx, Service service) {
     Service promoted = Holds.promoted(service);
@@ -138,9 +157,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Gives up a held release: the stable spec is in force again.
+   * Aborts a held release, and restores the stable spec.
    *
-   * @throws ConflictException if no release is held, or it is the first
+   * @throws ConflictException if no release is held, or the held release is the service's first
    */
   public static Service abort(Transaction tx, Service service) {
     if (Holds.required(service, "abort").stableVersion() == 0) {
@@ -152,7 +171,10 @@ public final class ServiceWrites {
     return rollbackFailed(tx, service, Holds.ABORTED + " on request");
   }
 
-  /** The service whose roll-out was paused until now; a rollback stays one. */
+  /**
+   * Returns a copy of {@code changed} whose paused roll-out is resumed. A paused rollback resumes
+   * as a rollback.
+   */
   private static Service goingOn(Transaction tx, Service paused, Service changed) {
     if (paused.hold() != null) {
       return Holds.resumed(tx, changed);
@@ -169,12 +191,15 @@ public final class ServiceWrites {
         && old.effectiveRollback().equals(now.effectiveRollback());
   }
 
-  /** Whether a roll-out of the service replaces no task for now: it has failed, or is held. */
+  /**
+   * Checks whether the roll-out of a service currently replaces no tasks, because it has failed or
+   * its release is held.
+   */
   public static boolean isPaused(Service service) {
     return service.hold() != null || hasFailed(service);
   }
 
-  /** Whether a roll-out of the service has failed and waits for a user to decide. */
+  /** Checks whether the roll-out of a service has failed and is waiting for a user's decision. */
   public static boolean hasFailed(Service service) {
     if (service.hold() != null) {
       return service.hold().stage() == Hold.Stage.FAILED;
@@ -184,7 +209,7 @@ public final class ServiceWrites {
         && (status.state() == State.PAUSED || status.state() == State.ROLLBACK_PAUSED);
   }
 
-  /** Whether a roll-out of the service has begun and not come to its end. */
+  /** Checks whether a service has an update or rollback that is in progress, paused or held. */
   static boolean isRollingOut(Service service) {
     UpdateStatus status = service.updateStatus();
     return isPaused(service)
@@ -192,7 +217,10 @@ public final class ServiceWrites {
             && (status.state() == State.UPDATING || status.state() == State.ROLLBACK_STARTED));
   }
 
-  /** The policy under which the current spec is rolled out, or was. */
+  /**
+   * Returns the policy of the service's current or latest roll-out. This is the rollback policy for
+   * a rollback, and the update policy otherwise.
+   */
   public static UpdatePolicy rolloutPolicy(Service service) {
     UpdateStatus status = service.updateStatus();
     boolean rollback =
@@ -203,7 +231,10 @@ public final class ServiceWrites {
     return rollback ? service.spec().effectiveRollback() : service.spec().effectiveUpdate();
   }
 
-  /** Whether a slot may have a new task beside an old one, under any spec that is kept. */
+  /**
+   * Checks whether the current spec or any retained spec uses the order start-first, so that a slot
+   * may have a new and an old task running at once.
+   */
   public static boolean mayStartFirst(Service service) {
     return startsFirst(service.spec())
         || service.history().stream().anyMatch(revision -> startsFirst(revision.spec()));
@@ -214,7 +245,10 @@ public final class ServiceWrites {
         || spec.effectiveRollback().order() == UpdateOrder.START_FIRST;
   }
 
-  /** Whether a task that has ended is not to be replaced until its roll-out resumes. */
+  /**
+   * Checks whether a terminated task of the new spec must not be replaced until the paused roll-out
+   * resumes, as the policy {@code WhilePaused.HOLD} requires.
+   */
   static boolean holds(Transaction tx, Service service, Task task) {
     return service.hold() == null
         && isPaused(service)
@@ -223,9 +257,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * A service with the release that the next task in the place of {@code old} is to run: while a
-   * roll-out is paused, one that had to move keeps its own, since that is no step of the roll-out.
-   * How it moves is up to the current policies.
+   * Returns a view of the service with the spec that the replacement of {@code old} must run. While
+   * a roll-out is paused, a task that has to move keeps its own release, because a move is not a
+   * step of the roll-out. The current policies still govern how the task moves.
    */
   static Service forSuccessorOf(Transaction tx, Service service, Task old) {
     if (service.hold() != null) {
@@ -243,7 +277,7 @@ public final class ServiceWrites {
         : service;
   }
 
-  /** Has all tasks of a service replaced, though nothing else changes. */
+  /** Forces the replacement of all tasks of a service, without any other change to its spec. */
   public static Service force(Transaction tx, Service service) {
     return update(tx, service, forced(service.spec()));
   }
@@ -254,11 +288,12 @@ public final class ServiceWrites {
   }
 
   /**
-   * Brings an earlier spec back in force, on request. That is not held, unless the release never
-   * got past its hold; to leave a held release for the stable one is to abort it.
+   * Rolls a service back to an earlier spec at a user's request. A rollback is not held, unless the
+   * target release requires a hold and never completed its roll-out. Rolling back from a held
+   * release to the stable release aborts the held release.
    *
-   * @param version which one; the one before the present is {@link Service#previousVersion}
-   * @throws NotFoundException if the service has no such version, or keeps it no longer
+   * @param version the spec version to restore, usually {@link Service#previousVersion}
+   * @throws NotFoundException if the service never had that version, or no longer retains it
    */
   public static Service rollback(Transaction tx, Service service, long version) {
     Hold hold = service.hold();
@@ -272,7 +307,8 @@ public final class ServiceWrites {
         version == service.previousVersion() && isRollingOut(service)
             ? lastGood(service)
             : kept(service, version);
-    // The controller of a service with an owner would undo any rollback at once.
+    // Mark the release of an owned service as abandoned, or its controller would undo the rollback
+    // immediately.
     boolean abandons = wayBack(service) != null || service.meta().owner() != null;
     return tx.put(
         leave(tx, service, earlier, abandons)
@@ -283,9 +319,10 @@ public final class ServiceWrites {
   }
 
   /**
-   * Whether there is an earlier release to which a failed one may go back: not if all that is known
-   * of its tasks is that they could not start, as with an image that is not there, nor if the
-   * present release had been rolled out to its end and only nodes that came later fail.
+   * Checks whether a failed update can be rolled back automatically. This requires a previous
+   * release that is not known to be unable to start, for example because its image is missing. It
+   * is also false if the current release has completed its roll-out before, and fails only on nodes
+   * that were updated later.
    */
   static boolean hasGoodRelease(Transaction tx, Service service) {
     List<Task> tasks =
@@ -303,7 +340,10 @@ public final class ServiceWrites {
         || (TaskEnds.isOwnFailure(task) && task.status().container() == null);
   }
 
-  /** Goes back because the current spec's roll-out failed; there is no way back from that. */
+  /**
+   * Rolls a service back to its last working release, after the current release has failed or was
+   * aborted. This rollback cannot itself be rolled back.
+   */
   static Service rollbackFailed(Transaction tx, Service service, String why) {
     Service failed = RolloutLog.ended(service, tx.now(), Outcome.FAILED, why);
     return tx.put(
@@ -312,7 +352,10 @@ public final class ServiceWrites {
             .withUpdateStatus(new UpdateStatus(State.ROLLBACK_STARTED, tx.now(), null, why)));
   }
 
-  /** The service under an earlier spec, with a note of the release that it gives up. */
+  /**
+   * Returns a copy of the service with an earlier spec. If {@code abandons} is true, records the
+   * current release as abandoned, so that applying the same spec does not start that release again.
+   */
   private static Service leave(
       Transaction tx, Service service, ServiceSpec earlier, boolean abandons) {
     Service back = revise(tx, service, earlier);
@@ -326,9 +369,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * A spec that the service has or had.
+   * Returns the current or an earlier spec of a service by its version.
    *
-   * @throws NotFoundException if it has no such version, or keeps it no longer
+   * @throws NotFoundException if the service never had that version, or no longer retains it
    */
   public static ServiceSpec kept(Service service, long version) {
     ServiceSpec spec = service.specAt(version);
@@ -348,7 +391,10 @@ public final class ServiceWrites {
     return spec;
   }
 
-  /** The service under another release. */
+  /**
+   * Returns a copy of the service with a new spec that supersedes any held release or unfinished
+   * roll-out. The replaced spec becomes the rollback target only if its roll-out completed.
+   */
   private static Service revise(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = RolloutLog.superseded(withSpec(tx, service, spec), tx.now());
     if (service.hold() != null) {
@@ -359,13 +405,17 @@ public final class ServiceWrites {
         : revised.withPreviousVersion(service.previousVersion());
   }
 
-  /** Whether the current release came to its end, so that one may go back to it. */
+  /**
+   * Checks whether the current release has been rolled out completely, so that it can serve as a
+   * rollback target.
+   */
   private static boolean hasWorked(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
     if (service.previousSpec() == null) {
       return true;
     }
-    if (status == null) { // there was nothing to replace, or the updater has not looked yet
+    // Either no task had to be replaced, or the updater has not processed the change yet.
+    if (status == null) {
       return tx.tasksOf(service.id()).stream()
           .filter(task -> !service.spec().mode().isJob() || !task.state().isTerminal())
           .noneMatch(task -> task.isDesiredAlive() && OutdatedTasks.isOutdated(tx, service, task));
@@ -389,7 +439,10 @@ public final class ServiceWrites {
     return spec.mode().equals(service.spec().mode()) ? changed : changed.withDeclaredReplicas(null);
   }
 
-  /** The last versions of the newest releases before {@code next}: scaling pushes none out. */
+  /**
+   * Returns the last spec version of each of the most recent releases before {@code next}. These
+   * versions are retained, so that repeated scaling does not evict releases from the history.
+   */
   private static List<Long> lastOfReleases(Service service, ServiceSpec next, int most) {
     List<Long> versions = new ArrayList<>();
     List<SpecRevision> all = new ArrayList<>(service.history());
@@ -405,8 +458,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * The spec that a release may go back to while it is rolled out or paused: what that needs is in
-   * use. Null if there is none.
+   * Returns the spec to which an unfinished update can be rolled back, or null if there is none.
+   * The networks, secrets and configs of that spec count as in use.
    */
   public static @Nullable ServiceSpec wayBack(Service service) {
     UpdateStatus status = service.updateStatus();
@@ -416,15 +469,18 @@ public final class ServiceWrites {
   }
 
   /**
-   * The specs whose networks, secrets and configs a service needs: that of its current release, and
-   * that of the one that this may go back to.
+   * Returns the specs whose networks, secrets and configs a service needs. These are the current
+   * spec and, during an unfinished update, the rollback target.
    */
   public static List<ServiceSpec> neededSpecs(Service service) {
     ServiceSpec wayBack = wayBack(service);
     return wayBack == null ? List.of(service.spec()) : List.of(service.spec(), wayBack);
   }
 
-  /** Whether a service needs one of the secrets and configs that are meant. */
+  /**
+   * Checks whether the current spec or the rollback target of a service references a secret or
+   * config that matches the predicate. A removed service references nothing.
+   */
   public static boolean refersTo(Service service, Predicate<PayloadReference> meant) {
     return !service.isRemoved()
         && neededSpecs(service).stream()
@@ -432,7 +488,10 @@ public final class ServiceWrites {
             .anyMatch(meant);
   }
 
-  /** The last release that worked, with what was changed since that replaces no task. */
+  /**
+   * Returns the spec of the last working release. Changes of the mode and labels that were made
+   * during the failed roll-out, such as scaling, are preserved.
+   */
   private static ServiceSpec lastGood(Service service) {
     ServiceSpec good = kept(service, service.previousVersion());
     ServiceSpec begun = firstAfter(service, service.previousVersion()).spec();
@@ -443,7 +502,8 @@ public final class ServiceWrites {
 
   private static SpecRevision firstAfter(Service service, long version) {
     SpecRevision first = new SpecRevision(service.specVersion(), service.spec());
-    for (SpecRevision revision : service.history()) { // newest first
+    // The history is ordered from newest to oldest.
+    for (SpecRevision revision : service.history()) {
       if (revision.version() > version) {
         first = revision;
       }

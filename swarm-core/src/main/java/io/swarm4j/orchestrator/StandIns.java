@@ -8,15 +8,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Tasks that do the work of others of their slot: while those are unreachable, and until it turns
- * out which one keeps running.
+ * Resolves slots that have several active tasks. A stand-in is a task that runs in place of an
+ * unreachable task of the same slot. When the unreachable task returns, this class decides which
+ * task keeps running.
  */
 final class StandIns {
   private StandIns() {}
 
   /**
-   * Whether another task of the slot, in reach, does or will do the work of {@code task}: one that
-   * the current spec does not replace, or one of a spec that is no older.
+   * Checks whether the slot has another active and reachable task that can do the work of {@code
+   * task}. That other task must be up to date, or have a spec version that is at least as new.
    */
   static boolean hasOne(State state, Service service, Task task) {
     return state.tasksIn(service.id(), task.slot()).stream()
@@ -29,10 +30,11 @@ final class StandIns {
   }
 
   /**
-   * The tasks of a slot that are to end because another one is reachable again. The survivor is the
-   * oldest of those that are ready or, if none is, the oldest of all. A task that is still
-   * unreachable ends only if it is younger. An older task with an outdated spec ends if it is back
-   * before it has begun its work.
+   * Returns the tasks of a slot that must stop because the slot has more than one active task.
+   *
+   * <p>The oldest ready task survives, or the oldest reachable task if none is ready. A task that
+   * is still unreachable is stopped only if the survivor is older and ready. An older task with an
+   * outdated spec is stopped if it becomes reachable again before it has started.
    */
   static List<Task> surplus(State state, Service service, List<Task> slot) {
     if (slot.size() < 2) {
@@ -55,7 +57,10 @@ final class StandIns {
         .toList();
   }
 
-  /** The living tasks that take over from none; of those that are up to date, if there are any. */
+  /**
+   * Returns the active tasks of a slot that are not waiting to take over from another task. If any
+   * of them is up to date, only the up-to-date tasks are returned.
+   */
   private static List<Task> rivals(State state, Service service, List<Task> slot) {
     List<Task> living =
         slot.stream()
@@ -77,7 +82,10 @@ final class StandIns {
     return BY_AGE.compare(task, other) > 0;
   }
 
-  /** Whether it works or, having ended while it waited for its turn, will be replaced in that. */
+  /**
+   * Checks whether a task should be running and is reachable. A task that terminated while it was
+   * waiting to start also counts, because it will be replaced when its restart delay has passed.
+   */
   private static boolean isAtWork(Task task) {
     return task.isDesiredAlive()
         && (task.state().isTerminal()

@@ -26,21 +26,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Ends a task that runs when another one of its slot is ready to take over: when that is prepared
- * or, where it starts first, when it does its work. Updates, drains and all other moves share this.
+ * Stops a running task once its successor in the same slot is ready to take over. With the order
+ * stop-first, the successor must be prepared, and with start-first it must serve traffic. Updates,
+ * drains and all other moves share this mechanism.
  *
- * <p>A move that stops the earlier task first also waits until the service may miss one more task,
- * as its {@link MovePolicy} says. No task ends for one that would then wait for another service.
+ * <p>A stop-first move also waits until the service's {@link MovePolicy} allows one more task to be
+ * missing. A task is never stopped for a successor that would then have to wait for another
+ * service.
  */
 @Internal
 public final class Takeovers {
-  /** Tasks by the revision that made them, because the clocks of two leaders may differ. */
+  /**
+   * Orders tasks by the revision that created them. Timestamps only break ties, because the clocks
+   * of two leaders may differ.
+   */
   static final Comparator<Task> OLDEST_FIRST =
       Comparator.comparingLong(Task::generation).thenComparing(task -> task.meta().createdAt());
 
   private final PendingStarts starts;
 
-  /** Prepared tasks that wait for other services, or until their own may miss one more task. */
+  /**
+   * The prepared successors, by service, that are waiting for their dependencies or until their
+   * service allows another task to be missing.
+   */
   private final Map<ServiceId, Set<TaskId>> prepared = new LinkedHashMap<>();
 
   private final AddressHandover addresses = new AddressHandover();
@@ -55,8 +63,9 @@ public final class Takeovers {
   }
 
   /**
-   * The tasks that one takes over from, as long as they shall live: those before it in its slot; if
-   * it moves, only the one that it moves, and none that is unreachable and may return.
+   * Returns the tasks that {@code next} takes over from and that have not been ordered to stop yet.
+   * For an update, these are all older tasks of the slot. For a move, this is only the task being
+   * moved, and not an unreachable task on another node.
    */
   public static List<Task> predecessors(State state, Task next) {
     return next.takeover() == null
@@ -64,7 +73,10 @@ public final class Takeovers {
         : predecessors(state.tasksIn(next.serviceId(), next.slot()), next);
   }
 
-  /** The same among the tasks of a slot. */
+  /**
+   * Returns the tasks in {@code slot} that {@code next} takes over from and that have not been
+   * ordered to stop yet.
+   */
   public static List<Task> predecessors(List<Task> slot, Task next) {
     Takeover takeover = next.takeover();
     return takeover == null
@@ -76,16 +88,17 @@ public final class Takeovers {
   }
 
   /**
-   * The task that had a slot last: the newest, unless that was to take over from another one, which
-   * has outlived it and then ended by itself.
+   * Returns the task that occupied a slot last. This is normally the newest task. If the newest
+   * task never took over, and an older task outlived it and then terminated on its own, the older
+   * task is returned.
    *
-   * @param slot all tasks of the slot; there is one at least
+   * @param slot all tasks of the slot; must not be empty
    */
   public static Task last(List<Task> slot) {
     Task last = slot.get(0);
     for (Task task : slot) {
       if (OLDEST_FIRST.compare(task, last) >= 0) {
-        last = task; // of those made in the same revision the last one
+        last = task; // Among tasks created in the same revision, the last in the list wins.
       }
     }
     for (Task task : slot) {
@@ -96,12 +109,12 @@ public final class Takeovers {
     return last;
   }
 
-  /** Whether a living task of the same slot takes over from this one. */
+  /** Checks whether an active task of the same slot is taking over from the given task. */
   public static boolean hasSuccessor(State state, Task task) {
     return !successors(state, task).isEmpty();
   }
 
-  /** Living tasks of the same slot that take over from this one. */
+  /** Returns the active tasks of the same slot that are taking over from the given task. */
   static List<Task> successors(State state, Task task) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()
         .filter(other -> other.takeover() != null && other.generation() > task.generation())
@@ -109,7 +122,10 @@ public final class Takeovers {
         .toList();
   }
 
-  /** Those of them that do the same on another node. */
+  /**
+   * Returns the successors of a task that were created to move it to another node, as opposed to
+   * updating it.
+   */
   static List<Task> movesOf(State state, Task task) {
     return successors(state, task).stream().filter(Takeovers::isMove).toList();
   }
@@ -118,14 +134,20 @@ public final class Takeovers {
     return next.takeover() != null && next.takeover().isMove();
   }
 
-  /** Whether a task was to take over, and its slot has others that shall live. */
+  /**
+   * Checks whether a task was created to take over, and its slot has another task that should be
+   * running.
+   */
   static boolean isOneOfSeveral(State state, Task next) {
     return next.takeover() != null
         && state.tasksIn(next.serviceId(), next.slot()).stream()
             .anyMatch(task -> task.isDesiredAlive() && !task.id().equals(next.id()));
   }
 
-  /** Looks whether a task that has changed is ready to take over. */
+  /**
+   * Stops the predecessors of a changed task if the task is ready to take over. If it must first
+   * wait for a dependency or for the move policy, queues it for {@link #work}.
+   */
   void consider(Transaction tx, Task next) {
     addresses.consider(next);
     Takeover takeover = next.takeover();
@@ -145,7 +167,8 @@ public final class Takeovers {
   }
 
   /**
-   * Whether a task is part of an update that is paused: the earlier one keeps running meanwhile.
+   * Checks whether a successor belongs to a paused stop-first update. Its predecessor keeps running
+   * until the update resumes.
    */
   private static boolean isHeldUp(State state, Task next, Takeover takeover) {
     Service service = state.service(next.serviceId());
@@ -162,19 +185,22 @@ public final class Takeovers {
   }
 
   /**
-   * Whether a task does its work before the earlier one ends: as its order says, or because the
-   * node of the earlier one was lost meanwhile, and may return.
+   * Checks whether a successor starts before its predecessor stops. This is the case with the order
+   * start-first, and when the successor was started because the predecessor's node was lost.
    */
   private static boolean runsBeside(Task next, Takeover takeover) {
     return takeover.startsFirst() || next.desiredState() != TaskState.READY;
   }
 
-  /** The next task waits for the end of the earlier ones already, unless it runs beside them. */
+  /**
+   * Stops the predecessors of a task. A successor that is not running yet starts automatically when
+   * they have terminated.
+   */
   private static void takeOver(Transaction tx, Takeover takeover, List<Task> earlier) {
     earlier.forEach(task -> end(tx, task, takeover));
   }
 
-  /** Tells a task to end for the reason of a takeover. */
+  /** Orders a task to stop, and records the cause of the takeover as the reason. */
   static void end(Transaction tx, Task task, Takeover takeover) {
     TaskWrites.shutDown(tx, task, reason(takeover), error(takeover));
   }
@@ -187,12 +213,18 @@ public final class Takeovers {
     };
   }
 
-  /** The text that Docker shows. */
+  /**
+   * Returns the error text that Docker shows for a task that is stopped for this cause, or an empty
+   * string if Docker shows none.
+   */
   static String error(Takeover takeover) {
     return takeover.cause() == Takeover.Cause.PLACEMENT ? ConstraintEnforcer.ERR : "";
   }
 
-  /** Lets prepared tasks take over, as many as their services may miss now. */
+  /**
+   * Lets prepared successors take over, as far as their dependencies and the move policies of their
+   * services allow.
+   */
   void work(Transaction tx) {
     addresses.work(tx);
     for (Iterator<Map.Entry<ServiceId, Set<TaskId>>> i = prepared.entrySet().iterator();
@@ -212,7 +244,7 @@ public final class Takeovers {
 
   private void work(Transaction tx, Service service, Set<TaskId> waiting) {
     int spare = spare(tx, service);
-    Map<Long, Optional<Dependency>> unmet = new HashMap<>(); // by version of the spec
+    Map<Long, Optional<Dependency>> unmet = new HashMap<>(); // Cached by spec version.
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext() && !tx.isFull(); ) {
       Task next = tx.task(i.next());
       Takeover takeover = next == null ? null : next.takeover();
@@ -237,7 +269,10 @@ public final class Takeovers {
     }
   }
 
-  /** Tells at a prepared task which service it waits for; empty for none. */
+  /**
+   * Records in the status of a prepared successor which service it is waiting for. An empty text
+   * clears the message.
+   */
   private static void say(Transaction tx, Task next, String awaited) {
     if (next.status().reason() instanceof Reason.AwaitingPredecessor why
         && !next.status().err().equals(awaited)) {
@@ -245,7 +280,10 @@ public final class Takeovers {
     }
   }
 
-  /** How many more tasks a service may miss than it does now, for whatever reason. */
+  /**
+   * Returns how many more tasks of a service may become unavailable under its move policy. Tasks
+   * that are already missing for any reason are deducted, so the result can be negative.
+   */
   public static int spare(State state, Service service) {
     int wanted = wanted(state, service);
     Set<SlotKey> served = new HashSet<>();

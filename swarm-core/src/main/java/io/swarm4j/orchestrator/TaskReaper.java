@@ -22,21 +22,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forgets tasks that are over: those that shall leave no history at once, others when their slot
- * has more than {@code taskHistoryLimit} tasks (or one more than the restart attempts, where those
- * are limited), the oldest first. Removed services follow their last task, and do not wait for
- * those of a node that is down: it ends them when it is back, as it does all tasks that it is not
- * told to run.
+ * Deletes finished tasks and removed services from the store.
  *
- * <p>What the state has to tell it keeps: the crashes that count as attempts outlast tasks that had
- * to move, a slot that is not filled again keeps its last task, and a job what it has completed.
- * The tasks of a job are counted for each run.
+ * <p>A task with the desired state {@code REMOVE} is deleted as soon as it has terminated. Other
+ * finished tasks are deleted, oldest first, when their slot has more than {@code taskHistoryLimit}
+ * tasks. If the restart policy limits the attempts, the limit is one more than the number of
+ * attempts instead. For a job, the limit applies to each run.
+ *
+ * <p>A removed service is deleted with its last task. Tasks on a node that is down are not awaited
+ * unless they are fenced, because a returning node stops all tasks that are not assigned to it.
+ *
+ * <p>Tasks that later decisions depend on are retained. Failures that count as restart attempts
+ * outlast tasks that were only moved, a slot that is not refilled keeps its last task, and a job
+ * keeps its completed tasks.
  */
 public final class TaskReaper implements Reconciler {
   private final Set<Slot> dirty = new LinkedHashSet<>();
   private final Set<ServiceId> removed = new LinkedHashSet<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   private record Slot(ServiceId service, SlotKey key) {
@@ -139,8 +143,10 @@ public final class TaskReaper implements Reconciler {
   }
 
   /**
-   * It would keep the ports, addresses and networks of its service from others. A fenced task stays
-   * until it has ended, because a new service of the same name waits for it.
+   * Returns whether the task belongs to a removed service and its node is down. Such a task is
+   * deleted without waiting for the node, to release the service's ports, addresses and networks. A
+   * fenced task is kept until it has terminated, because a new service with the same name must wait
+   * for it.
    */
   private static boolean isGivenUp(Transaction tx, @Nullable Service service, Task task) {
     Node node = PendingStarts.nodeOf(tx, task);
@@ -182,7 +188,7 @@ public final class TaskReaper implements Reconciler {
     over.stream().limit(surplus).forEach(task -> tx.delete(task.id()));
   }
 
-  /** Whether a task is one of those that the restart policy counts. */
+  /** Checks whether a terminated task counts towards the restart policy's limit of attempts. */
   private static boolean isAttempt(@Nullable Service service, Task task) {
     return service != null
         && attempts(service) > 0

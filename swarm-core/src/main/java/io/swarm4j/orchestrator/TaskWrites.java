@@ -10,19 +10,21 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import java.util.List;
 
-/** The few ways in which the leader changes what it wants of a task. */
+/** Provides the state changes by which the leader sets a task's desired state. */
 final class TaskWrites {
   private TaskWrites() {}
 
   /**
-   * Tells a task to end, unless it was told so before; a task that has not ended yet keeps the
-   * cause as its reason.
+   * Orders a task to stop, unless it has already been ordered to. If the task has not terminated
+   * yet, {@code cause} is recorded as its reason.
    */
   static Task shutDown(Transaction tx, Task task, Reason cause, String err) {
     return end(tx, task, TaskState.SHUTDOWN, cause, err);
   }
 
-  /** Tells a task to end and to leave no history. */
+  /**
+   * Orders a task to stop, and to be deleted afterwards instead of being kept in the task history.
+   */
   static Task remove(Transaction tx, Task task, String cause) {
     return end(tx, task, TaskState.REMOVE, new Reason.Stopped(cause), "");
   }
@@ -33,7 +35,7 @@ final class TaskWrites {
     }
     Task ended = task.withDesiredState(desired);
     if (task.state().isBefore(TaskState.ASSIGNED)) {
-      // No node knows of it, so no agent would ever report its end.
+      // The task was never sent to a node, so no agent would report its termination.
       ended =
           ended.withStatus(
               new TaskStatus(TaskState.SHUTDOWN, tx.now(), "shutdown", err, cause, null));
@@ -44,7 +46,10 @@ final class TaskWrites {
     return tx.put(ended);
   }
 
-  /** Lets a waiting task run, unless it has services or a holder of its fenced slot to wait for. */
+  /**
+   * Orders a waiting task to start. If its dependencies are not satisfied, or an earlier task may
+   * still run in its fenced slot, records that reason instead.
+   */
   static Task release(Transaction tx, Task task) {
     List<Task> holders = FenceGate.holdersBefore(tx, task);
     if (!holders.isEmpty()) {
@@ -54,7 +59,7 @@ final class TaskWrites {
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
     if (unmet != null && TaskWaits.isRefused(task)) {
-      return task; // it is asked again once it has a node
+      return task; // The start is retried once the task has a node.
     } else if (unmet != null) {
       return tx.put(
           task.withStatus(

@@ -33,17 +33,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls a changed spec out, slot by slot, under the service's update or rollback policy.
+ * Rolls out a changed spec slot by slot, according to the service's update or rollback policy. The
+ * rules are the same as in Docker:
  *
- * <p>Rules are Docker's: at most {@code parallelism} slots at a time, {@code delay} after each; a
- * new task that ends before it runs, or within {@code monitor} of that, counts as a failure; more
- * failures than {@code maxFailureRatio} pause or roll back; a rollback is never rolled back; after
- * the last slot one more {@code monitor} passes. While a roll-out is paused, a failed slot is
- * refilled with the new spec, unless the policy holds it. A release that is held first goes through
- * {@link Releases}.
+ * <ul>
+ *   <li>At most {@code parallelism} slots are replaced at a time, with a pause of {@code delay}
+ *       after each.
+ *   <li>A new task counts as failed if it terminates before it runs, or within {@code monitor}
+ *       after that.
+ *   <li>If the share of failures exceeds {@code maxFailureRatio}, the roll-out pauses or rolls
+ *       back. A rollback is never rolled back.
+ *   <li>The roll-out completes one {@code monitor} period after the last slot.
+ * </ul>
+ *
+ * <p>While a roll-out is paused, a failed slot is refilled with the new spec, unless the policy
+ * says to hold it. A held release first passes through {@link Releases}.
+ *
+ * <p>This reconciler owns one {@link Rollout} for each service that is being updated, and runs on
+ * the leader's loop. Progress is not stored separately. A new leader derives it from the tasks and
+ * the update status, and starts the failure counts and timers again.
  */
 public final class Updater implements Reconciler {
-  /** Why a task has to make room for one with a newer spec. */
+  /**
+   * The reason that is recorded for a task that is stopped to be replaced by a task with a newer
+   * spec.
+   */
   public static final Reason REPLACED = new Reason.Stopped("replaced by an update");
 
   private static final String IN_PROGRESS = "update in progress";
@@ -53,20 +67,20 @@ public final class Updater implements Reconciler {
   private final Map<ServiceId, Rollout> rollouts = new LinkedHashMap<>();
   private final Set<ServiceId> unjudged = new LinkedHashSet<>();
 
-  /** Those whose roll-out has not begun, because no node could take a new task. */
+  /** The services whose roll-out cannot start, because no node could run a new task. */
   private final Set<ServiceId> blocked = new LinkedHashSet<>();
 
-  /** How long those may wait. */
+  /** The progress deadlines that are already scheduled for blocked roll-outs. */
   private final Set<Wait> limited = new HashSet<>();
 
   private final Rollout.Outcome outcome = new Outcome();
 
   private record Wait(ServiceId service, long specVersion, Instant until) {}
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  @SuppressWarnings("NullAway.Init") // likewise
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Releases releases;
 
   public Updater(RestartSupervisor restarts) {
@@ -93,7 +107,8 @@ public final class Updater implements Reconciler {
         if (rollout != null) {
           rollout.taskChanged(tx, task);
         }
-        boolean ofJob = task.iteration() > 0; // a run replaces no task of an earlier one
+        // A job's task never replaces a task of an earlier run.
+        boolean ofJob = task.iteration() > 0;
         if (!ofJob && task.status().isServing() && !wasServing(change)) {
           retireOld(tx, task);
         }
@@ -101,7 +116,7 @@ public final class Updater implements Reconciler {
         room |= change.before() instanceof Service old && hasOtherRules(old, service);
         serviceChanged((Service) change.before(), service, change.after() == null);
       } else if (change.before() instanceof Volume) {
-        room = true; // a slot may have lost its home
+        room = true; // A slot may no longer be bound to the node of this volume.
       } else if (change.after() instanceof Node after) {
         room = true;
         unjudged.addAll(blocked);
@@ -131,7 +146,10 @@ public final class Updater implements Reconciler {
     }
   }
 
-  /** Whether a task leaves its node with this change; one that never got a place took no room. */
+  /**
+   * Checks whether a change frees capacity on a node, because an assigned task is stopped,
+   * terminates or is deleted.
+   */
   private static boolean makesRoom(Change change) {
     return change.before() instanceof Task before
         && before.holdsNode()
@@ -139,7 +157,7 @@ public final class Updater implements Reconciler {
         && !(change.after() instanceof Task after && after.holdsNode() && after.isDesiredAlive());
   }
 
-  /** Whether a task gets its node with this change. */
+  /** Checks whether a change assigns a task to a node. */
   private static boolean arrives(Change change) {
     return change.after() instanceof Task after
         && after.state() == TaskState.ASSIGNED
@@ -147,8 +165,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * A service that stays apart from others keeps their tasks off its nodes, too, and its labels say
-   * whether its own tasks must stay with their data.
+   * Checks whether a service's affinity rules or labels have changed, which can unblock a roll-out.
+   * An anti-affinity rule also keeps other services off the service's nodes, and a label determines
+   * whether its tasks must stay with their volume data.
    */
   private static boolean hasOtherRules(Service before, Service after) {
     Placement old = before.spec().task().placement();
@@ -168,7 +187,7 @@ public final class Updater implements Reconciler {
     }
   }
 
-  /** A task is on a node that was paused until now. */
+  /** Includes a task in its service's roll-out after the task's node is no longer paused. */
   private void takesPartAgain(Task task) {
     Rollout rollout = rollouts.get(task.serviceId());
     if (rollout == null) {
@@ -233,7 +252,10 @@ public final class Updater implements Reconciler {
     rollout.start(tx);
   }
 
-  /** A roll-out that waits for a node makes no progress either. */
+  /**
+   * Applies the progress deadline to a roll-out that cannot start because no node qualifies. The
+   * roll-out fails if it is still blocked at the deadline.
+   */
   private void limitWait(Transaction tx, ServiceId id, UpdatePolicy policy, boolean rollback) {
     Service waiting = tx.service(id);
     Duration deadline = policy.progressDeadline();
@@ -267,9 +289,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Notes that a roll-out is under way.
+   * Records in the service's history and update status that a roll-out is in progress.
    *
-   * @param remark what is particular about it, empty for nothing
+   * @param remark a note to append to the status message of an update, or an empty string
    */
   private static void announce(
       Transaction tx, Service service, boolean rollback, boolean unfinished, String remark) {
@@ -287,9 +309,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * The slots that are to be replaced; if a roll-out was under way, of an earlier leader or of the
-   * spec before, first of all those whose new task does not run yet, so that no more are in work
-   * than may be.
+   * Returns the slots whose tasks must be replaced, in order. If this continues an unfinished
+   * roll-out of an earlier leader or spec, the slots whose new task is not running yet come first,
+   * so that they count against the parallelism.
    */
   private static List<SlotKey> openSlots(Transaction tx, Service service, boolean unfinished) {
     List<SlotKey> begun = new ArrayList<>();
@@ -310,7 +332,10 @@ public final class Updater implements Reconciler {
     return begun;
   }
 
-  /** Whether a slot is updated later, since its node takes no new task now. */
+  /**
+   * Checks whether a slot of a global service is on a paused node. Such a slot is updated later,
+   * because the node accepts no new tasks.
+   */
   static boolean isOnPausedNode(Transaction tx, SlotKey slot) {
     return slot instanceof SlotKey.OnNode on && isPaused(tx.node(on.node()));
   }
@@ -330,8 +355,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Where the new task starts first, the old one ends once it, or a successor of it, runs: also
-   * while the roll-out is paused.
+   * Stops the outdated tasks in the slot of a task that has started to serve traffic, if the slot
+   * has an up-to-date serving task. This completes a start-first replacement, even while the
+   * roll-out is paused.
    */
   private static void retireOld(Transaction tx, Task running) {
     Service service = tx.service(running.serviceId());
@@ -341,8 +367,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * The same where a spec is in force again whose task still runs beside a newer one; returns
-   * whether all is done, rather than cut short because the transaction is full.
+   * Stops the outdated tasks in all slots that have an up-to-date serving task. This is needed when
+   * a rollback restores a spec whose task is still running next to a newer task. Returns false if
+   * the transaction became full before all slots were processed.
    */
   private static boolean retireOld(Transaction tx, Service service) {
     if (ServiceWrites.mayStartFirst(service)) {
@@ -376,7 +403,8 @@ public final class Updater implements Reconciler {
   private static void complete(Transaction tx, Service service, boolean rollback) {
     Service done = RolloutLog.ended(service, tx.now(), RolloutRecord.Outcome.COMPLETED, "");
     UpdateStatus status = service.updateStatus();
-    // An abort completes at once, and the docker CLI would never see its cause.
+    // An abort completes immediately. Keep its cause in the message, or the docker CLI would never
+    // show it.
     String aborted =
         status != null && status.message().startsWith(Holds.ABORTED) ? ", " + status.message() : "";
     tx.put(
@@ -400,7 +428,8 @@ public final class Updater implements Reconciler {
   private static void fail(
       Transaction tx, ServiceId id, UpdatePolicy policy, boolean rollback, String cause) {
     Service service = tx.service(id);
-    if (service == null || service.hold() != null) { // a later release has come in this turn
+    // A hold means that a newer release has arrived in this transaction.
+    if (service == null || service.hold() != null) {
       return;
     }
     if (rollback) {
@@ -441,7 +470,10 @@ public final class Updater implements Reconciler {
       }
     }
 
-    /** Whether a slot of a global service gets no next task, because the service moves away. */
+    /**
+     * Checks whether a slot of a global service gets no new task, because its node no longer
+     * satisfies the constraints or lacks the image.
+     */
     private static boolean isLeft(Transaction tx, Service service, SlotKey slot) {
       Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
       return node != null
@@ -457,7 +489,10 @@ public final class Updater implements Reconciler {
       }
     }
 
-    /** Notes in the status what a roll-out waits for; empty for nothing. */
+    /**
+     * Records in the update status what the roll-out is waiting for. An empty text removes the
+     * note.
+     */
     private static void say(Transaction tx, Service service, String awaited) {
       UpdateStatus status = service.updateStatus();
       if (status != null && service.hold() == null) {

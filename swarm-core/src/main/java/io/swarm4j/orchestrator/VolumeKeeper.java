@@ -29,27 +29,30 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the claims of slots on the volumes where their tasks run, and keeps tasks that wait for a
- * node bound to the node that their data requires, or to none.
+ * Records which slots have data in which node-local volumes. It also keeps each unscheduled task
+ * bound to the node that its data requires, or unbound if there is no such node.
  *
- * <p>Below feature level 3 it stores no volumes. When the swarm reaches that level, it makes them
- * from the tasks that there are.
+ * <p>Volumes are not stored below feature level 3. When the swarm reaches that level, the volume
+ * records are created from the existing tasks.
  */
 final class VolumeKeeper implements Reconciler {
   private static final Reason UNBOUND = new Reason.Stopped("it no longer needs that node's volume");
 
   private final RestartSupervisor restarts;
 
-  /** Services that have a volume in any of their specs; tasks of all others cost one look-up. */
+  /**
+   * The services that mount a node-local volume in any retained spec. Changes to the tasks of other
+   * services are skipped after one lookup in this set.
+   */
   private final Set<ServiceId> services = new HashSet<>();
 
-  /** Their tasks that wait for a node. */
+  /** The unscheduled tasks of the services that mount node-local volumes. */
   private final Set<TaskId> waiting = new LinkedHashSet<>();
 
-  /** Those of them whose binding is to be checked. */
+  /** The unscheduled tasks whose binding to a node must be checked again. */
   private final Set<TaskId> unchecked = new LinkedHashSet<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
   VolumeKeeper(RestartSupervisor restarts) {
@@ -135,7 +138,10 @@ final class VolumeKeeper implements Reconciler {
         && task.slot() instanceof SlotKey.Numbered;
   }
 
-  /** A task never changes its node, so one that is bound to the wrong node is replaced. */
+  /**
+   * Binds an unscheduled task to the node that its volume data requires. A task that is bound to
+   * the wrong node is replaced, because a task never changes its node.
+   */
   private void rebind(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     Service service = task == null ? null : tx.service(task.serviceId());
@@ -154,7 +160,10 @@ final class VolumeKeeper implements Reconciler {
     }
   }
 
-  /** Whether a task's node refuses it, and it is bound to that node for no other cause. */
+  /**
+   * Checks whether the node to which a task is bound rejects the task, and the binding is not due
+   * to an in-place update or a rebalancing.
+   */
   private static boolean waitsInVain(State state, Task task) {
     Takeover takeover = task.takeover();
     boolean inPlace =

@@ -1,6 +1,7 @@
 /**
- * From services to tasks: what the leader does, turn by turn, to make the swarm what its users
- * want.
+ * Contains the leader's control loop and the reconcilers that create, replace, update and delete
+ * the tasks of services. Start with {@link io.swarm4j.orchestrator.ControlLoop}, and then read
+ * {@link io.swarm4j.orchestrator.ServiceOrchestrator}.
  */
 @Internal
 @NullMarked
