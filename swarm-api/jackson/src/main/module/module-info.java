@@ -1,4 +1,6 @@
-/** Services, tasks, nodes, specs and outcomes as JSON. */
+/**
+ * Reads and writes Swarm4J's services, tasks, nodes, specs and outcomes as JSON, with Jackson 2 or 3.
+ */
 module io.swarm4j.jackson {
   requires transitive io.swarm4j;
   requires static com.fasterxml.jackson.core;

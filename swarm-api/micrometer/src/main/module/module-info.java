@@ -1,4 +1,6 @@
-/** The metrics of a swarm. */
+/**
+ * Publishes the metrics of a swarm to Micrometer.
+ */
 module io.swarm4j.micrometer {
   requires transitive io.swarm4j;
   requires transitive micrometer.core;

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Function;
 
-/** Records as JSON, by Jackson 2. */
+/** Encodes the values of {@link Records} as JSON, using Jackson 2. */
 record Jackson2Codec<T>(ObjectReader reader, ObjectWriter writer) implements Records.Codec<T> {
 
   static <T> Records.Codec<T> of(Class<T> type) {
@@ -34,7 +34,11 @@ record Jackson2Codec<T>(ObjectReader reader, ObjectWriter writer) implements Rec
     return new Jackson2Codec<>(mapper.readerFor(type), mapper.writerFor(type));
   }
 
-  /** Jackson 2 knows times only through a further artifact; this is the form of Jackson 3. */
+  /**
+   * Returns a deserializer that parses a JSON string with {@code parse}. Jackson 2 supports {@code
+   * java.time} only through an extra artifact, so this codec reads times itself, in the format that
+   * Jackson 3 uses.
+   */
   private static <V> JsonDeserializer<V> parser(Function<String, V> parse) {
     return new JsonDeserializer<>() {
       @Override

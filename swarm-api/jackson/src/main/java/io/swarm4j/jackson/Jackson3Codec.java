@@ -7,7 +7,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Records as JSON, by Jackson 3. */
+/** Encodes the values of {@link Records} as JSON, using Jackson 3. */
 record Jackson3Codec<T>(ObjectReader reader, ObjectWriter writer) implements Records.Codec<T> {
 
   static <T> Records.Codec<T> of(Class<T> type) {

@@ -2,16 +2,34 @@ package io.swarm4j.jackson;
 
 import io.swarm4j.Records;
 
-/** Stores the values of {@link Records} as JSON. */
+/**
+ * Creates codecs that store the values of {@link Records} as JSON. The application must have {@code
+ * jackson-databind} 2 or 3 among its dependencies.
+ *
+ * <pre>{@code
+ * record App(String image, int replicas) {}
+ *
+ * Records<App> apps = swarm.records("app", JsonCodec.of(App.class));
+ * apps.put("shop", new App("shop:1", 2));
+ * }</pre>
+ *
+ * <p>See {@code docs/records.md} in the manual.
+ */
 public final class JsonCodec {
   private JsonCodec() {}
 
   /**
-   * A codec by Jackson 3 if the application has that, else by Jackson 2. Values may contain specs,
-   * ids, instants and durations. Unknown fields are ignored and missing ones get null, 0 or false,
-   * so that two versions of a program can read each other's records.
+   * Returns a codec that converts values of the given type to and from JSON. The codec uses Jackson
+   * 3 if it is available, and Jackson 2 otherwise.
    *
-   * @throws IllegalStateException if the application has no Jackson
+   * <p>Values may contain specs, ids, instants and durations. When a value is read, unknown fields
+   * of your own types are ignored, and missing fields become null, 0 or false. Two versions of a
+   * program can therefore read each other's records.
+   *
+   * @param <T> the type of the values
+   * @param type the class of the values, which Jackson must be able to serialize and deserialize
+   * @return a thread-safe codec
+   * @throws IllegalStateException if neither Jackson 2 nor Jackson 3 is available
    */
   public static <T> Records.Codec<T> of(Class<T> type) {
     if (isPresent("tools.jackson.databind.ObjectMapper")) {

@@ -19,20 +19,29 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Turns values of the API into what JSON knows (maps, lists, texts, numbers) and back. */
+/**
+ * Converts API values to and from plain JSON values: maps, lists, strings, numbers and booleans.
+ * The modules for Jackson 2 and Jackson 3 share this class, so that both use the same format.
+ */
 final class Plain {
   private static final String TYPE = "type";
 
   private Plain() {}
 
-  /** Whether values of this type are written and read here. */
+  /**
+   * Returns whether this class converts the given type, which is true for the public records and
+   * sealed interfaces of Swarm4J.
+   */
   static boolean knows(Class<?> type) {
     return type.getName().startsWith("io.swarm4j.")
         && Modifier.isPublic(type.getModifiers())
         && (type.isRecord() || (type.isInterface() && type.isSealed()));
   }
 
-  /** What stands for a value; of a stored secret or record all but its content. */
+  /**
+   * Converts an API value to maps, lists and scalars. Null and confidential fields are omitted, and
+   * the content of a stored secret or stored record is masked.
+   */
   static @Nullable Object write(@Nullable Object value) {
     if (value == null
         || value instanceof String
@@ -72,9 +81,10 @@ final class Plain {
   }
 
   /**
-   * Reads a value.
+   * Converts a plain JSON value to an API value of the given type.
    *
-   * @throws InvalidSpecException if it is none of that type; its faults name the field
+   * @throws InvalidSpecException if the value is not valid for the type; each fault names the
+   *     invalid field
    */
   static @Nullable Object read(Type type, @Nullable Object plain) {
     if (plain == null) {
@@ -140,7 +150,10 @@ final class Plain {
     }
   }
 
-  /** A constructor's faults begin with the name of its type, which is no field. */
+  /**
+   * Removes {@code prefix} from the paths of the faults. A record's constructor starts each path
+   * with the name of the record type, which is not a JSON field.
+   */
   private static InvalidSpecException withoutPrefix(InvalidSpecException refused, String prefix) {
     return new InvalidSpecException(
         refused.faults().stream()

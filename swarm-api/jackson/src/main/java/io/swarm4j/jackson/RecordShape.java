@@ -13,14 +13,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a record looks in JSON.
+ * Describes how a record class is represented in JSON.
  *
- * @param typeName what {@code type} says where the record is one of several kinds; null elsewhere
+ * @param typeName the value of the {@code type} field if the record implements a sealed interface,
+ *     or null otherwise
  */
 record RecordShape(
     List<RecordComponent> components, Constructor<?> constructor, @Nullable String typeName) {
 
-  /** What is for the swarm alone. */
+  /** The fields that hold keys or credentials and are never written to JSON, by record class. */
   private static final Map<Class<?>, Set<String>> CONFIDENTIAL =
       Map.of(
           Cluster.class, Set.of("authority", "unlockKey", "overlayKeys"),
@@ -67,7 +68,10 @@ record RecordShape(
     }
   }
 
-  /** Makes a record; throws what its constructor throws. */
+  /**
+   * Creates a record from its component values. An unchecked exception from the record's
+   * constructor is rethrown unchanged.
+   */
   Object make(@Nullable Object[] values) {
     try {
       return constructor.newInstance(values);

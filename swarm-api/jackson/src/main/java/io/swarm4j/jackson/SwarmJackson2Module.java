@@ -27,19 +27,42 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** For Jackson 2. Mappers find it by {@code findAndRegisterModules()}. */
+/**
+ * A Jackson 2 module that reads and writes Swarm4J's API types, such as specs, services, tasks,
+ * nodes and events, as JSON.
+ *
+ * <pre>{@code
+ * ObjectMapper mapper = new ObjectMapper().registerModule(new SwarmJackson2Module());
+ *
+ * String json = mapper.writeValueAsString(ServiceSpec.of("web", "nginx"));
+ * ServiceSpec spec = mapper.readValue(json, ServiceSpec.class);
+ * }</pre>
+ *
+ * <p>{@code ObjectMapper.findAndRegisterModules()} also registers this module. The JSON is the same
+ * as that of the module for Jackson 3, and is described in the {@linkplain io.swarm4j.jackson
+ * package documentation}. Reading an unknown field or an invalid value throws a {@link
+ * JsonMappingException} that names the field.
+ *
+ * <p>See {@code docs/artifacts.md} in the manual.
+ */
 public final class SwarmJackson2Module extends Module {
 
+  /** Returns the name of this module, {@code swarm4j}. */
   @Override
   public String getModuleName() {
     return "swarm4j";
   }
 
+  /** Returns {@link Version#unknownVersion()}, because this module does not report a version. */
   @Override
   public Version version() {
     return Version.unknownVersion();
   }
 
+  /**
+   * Registers the serializers and deserializers for Swarm4J's types. Jackson calls this method when
+   * the module is added to a mapper.
+   */
   @Override
   public void setupModule(SetupContext context) {
     context.addSerializers(

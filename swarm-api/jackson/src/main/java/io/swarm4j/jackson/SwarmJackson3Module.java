@@ -27,19 +27,42 @@ import tools.jackson.databind.jsontype.TypeDeserializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.Serializers;
 
-/** For Jackson 3. Mappers find it by {@code findAndAddModules()}. */
+/**
+ * A Jackson 3 module that reads and writes Swarm4J's API types, such as specs, services, tasks,
+ * nodes and events, as JSON.
+ *
+ * <pre>{@code
+ * JsonMapper mapper = JsonMapper.builder().addModule(new SwarmJackson3Module()).build();
+ *
+ * String json = mapper.writeValueAsString(ServiceSpec.of("web", "nginx"));
+ * ServiceSpec spec = mapper.readValue(json, ServiceSpec.class);
+ * }</pre>
+ *
+ * <p>{@code JsonMapper.builder().findAndAddModules()} also registers this module. The JSON is the
+ * same as that of the module for Jackson 2, and is described in the {@linkplain io.swarm4j.jackson
+ * package documentation}. Reading an unknown field or an invalid value throws a {@link
+ * DatabindException} that names the field.
+ *
+ * <p>See {@code docs/artifacts.md} in the manual.
+ */
 public final class SwarmJackson3Module extends JacksonModule {
 
+  /** Returns the name of this module, {@code swarm4j}. */
   @Override
   public String getModuleName() {
     return "swarm4j";
   }
 
+  /** Returns {@link Version#unknownVersion()}, because this module does not report a version. */
   @Override
   public Version version() {
     return Version.unknownVersion();
   }
 
+  /**
+   * Registers the serializers and deserializers for Swarm4J's types. Jackson calls this method when
+   * the module is added to a mapper.
+   */
   @Override
   public void setupModule(SetupContext context) {
     context.addSerializers(

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Types whose values are a text in JSON. */
+/**
+ * Converts the types that are represented as JSON strings: ids, addresses, payloads, durations and
+ * instants.
+ */
 final class TextTypes {
   private static final Map<Class<?>, Function<String, Object>> PARSERS =
       Map.ofEntries(
@@ -60,7 +63,10 @@ final class TextTypes {
     return value.toString();
   }
 
-  /** The value that a text stands for; throws what its type throws on a text that is none. */
+  /**
+   * Parses {@code text} as a value of the given type. If the text is malformed, the exception of
+   * that type's parser is propagated.
+   */
   static Object read(Class<?> type, String text) {
     return Objects.requireNonNull(PARSERS.get(type)).apply(text);
   }

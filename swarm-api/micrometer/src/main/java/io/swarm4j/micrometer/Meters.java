@@ -18,7 +18,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The meters that a swarm has in a registry, to be taken out of it together. Not thread-safe. */
+/**
+ * Registers meters in a registry and remembers them, so that {@link #close} can remove all of them.
+ * This class is not thread-safe.
+ */
 final class Meters implements AutoCloseable {
   private static final Duration[] BUCKETS = {
     Duration.ofMillis(100),
@@ -42,12 +45,11 @@ final class Meters implements AutoCloseable {
     return meter;
   }
 
-  /** A number that goes up and down. */
   Gauge gauge(String name, Tags tags, String description, Supplier<Number> value) {
     return keep(Gauge.builder(name, value).tags(tags).description(description).register(registry));
   }
 
-  /** The same in bytes. */
+  /** Registers an untagged gauge whose unit is bytes. */
   void bytes(String name, String description, Supplier<Number> value) {
     bytes(name, Tags.empty(), description, value);
   }
@@ -100,7 +102,7 @@ final class Meters implements AutoCloseable {
             .register(registry));
   }
 
-  /** Takes some meters out before the others. */
+  /** Removes the given meters from the registry, and keeps all other meters. */
   void remove(List<? extends Meter> gone) {
     gone.forEach(registry::remove);
     gone.forEach(all::remove);

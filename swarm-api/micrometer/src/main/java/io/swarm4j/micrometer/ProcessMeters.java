@@ -8,9 +8,12 @@ import java.time.Instant;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What this process has done: commits, elections, connections, names. */
+/**
+ * Registers the meters for the work of this process: commits, elections, store size, load balancer
+ * traffic and DNS queries.
+ */
 final class ProcessMeters {
-  /** The meters of one look at a registry tell of the same moment. */
+  /** How long the counts are cached, so that all meters of one scrape report the same moment. */
   private static final Duration FRESH = Duration.ofMillis(500);
 
   private final Swarm swarm;

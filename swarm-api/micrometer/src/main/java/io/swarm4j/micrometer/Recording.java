@@ -23,11 +23,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the meters of one registry in step with a swarm: counters and timers follow its changes,
- * and gauges read its newest state.
+ * Keeps the meters of one registry up to date with a swarm. Counters and timers are updated from
+ * the swarm's change feed, and gauges read the latest state.
  */
 final class Recording implements ChangeFeed.Listener, AutoCloseable {
-  /** Far less than between two scrapes, and than the swarm keeps changes for its watchers. */
+  /**
+   * How long changes are batched before they are recorded. The delay is much shorter than a scrape
+   * interval, and than the time for which the swarm retains changes for its watchers.
+   */
   private static final Duration DELAY = Duration.ofMillis(50);
 
   private final Swarm swarm;
@@ -37,7 +40,10 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
   private final StateMeters state;
   private final UsageMeters usage;
 
-  /** Held here: the registry does not hold the sources of its counters. */
+  /**
+   * Keeps the process meters from being garbage-collected, because the registry references the
+   * sources of its counters only weakly.
+   */
   @SuppressWarnings({"FieldCanBeLocal", "unused"})
   private final ProcessMeters process;
 
@@ -101,7 +107,11 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     usage.setScopes(names);
   }
 
-  /** A service that is removed gives its name free at once, while its tasks still end. */
+  /**
+   * Registers, updates or removes the meters of a service. The meters are removed as soon as the
+   * service is marked as removed, because a new service can reuse the name while the old tasks are
+   * still stopping.
+   */
   private void change(@Nullable Service before, @Nullable Service after) {
     Service latest = after == null ? Objects.requireNonNull(before) : after;
     if (after == null || after.isRemoved()) {

@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** How many tasks of a service are how far, how many it should have, and what they use. */
+/**
+ * The meters of one service: its tasks by state, its desired number of tasks, and its resource
+ * usage.
+ */
 final class ServiceMeters implements AutoCloseable {
   private final Meters meters;
   private final List<Meter> own = new ArrayList<>();

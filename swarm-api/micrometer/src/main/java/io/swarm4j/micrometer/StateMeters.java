@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes, roll-outs and the size of the state. */
+/**
+ * Registers the meters for nodes, for updates and rollbacks, and for the number of objects in the
+ * store.
+ */
 final class StateMeters {
   private final Map<Outcome, Counter> rollouts = new EnumMap<>(Outcome.class);
   private volatile View view = View.EMPTY;
@@ -84,7 +87,10 @@ final class StateMeters {
     view = newest;
   }
 
-  /** Counts the roll-outs that have come to an outcome. */
+  /**
+   * Increments the roll-out counters for each update or rollback of the service that has reached an
+   * outcome with this change.
+   */
   void changed(@Nullable Service before, @Nullable Service after) {
     if (after == null || (before != null && before.rollouts() == after.rollouts())) {
       return;

@@ -7,32 +7,53 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The metrics of a swarm.
+ * Publishes the metrics of a swarm to a Micrometer registry.
  *
  * <pre>{@code
- * SwarmMetrics metrics = new SwarmMetrics(swarm);
- * metrics.bindTo(registry);
+ * try (SwarmMetrics metrics = new SwarmMetrics(swarm)) {
+ *   metrics.bindTo(registry);
+ *   // The registry now has meters such as swarm.tasks and swarm.nodes.
+ * }
  * }</pre>
  *
- * <p>They count from {@link #bindTo} on, and tell of the whole swarm, whichever manager is asked.
- * What this process alone has done, such as commits and connections, is told by that process. The
- * metrics of two swarms have the same names, so give each swarm a registry of its own. Thread-safe.
+ * <p>The meters for tasks, nodes, updates and resource usage describe the whole swarm, so every
+ * manager reports the same state. The meters for commits, elections, load balancer traffic and DNS
+ * queries describe only this process.
+ *
+ * <p>Meter names do not identify the swarm, so use a separate registry for each swarm. This class
+ * is thread-safe.
+ *
+ * <p>See {@code docs/metrics.md} in the manual for the list of metrics.
  */
 public final class SwarmMetrics implements MeterBinder, AutoCloseable {
   private final Swarm swarm;
   private final List<Recording> recordings = new ArrayList<>();
 
-  /** Metrics of a swarm, which must be closed after them. */
+  /**
+   * Creates the metrics of a swarm. No meters are registered until {@link #bindTo} is called.
+   *
+   * @param swarm the swarm to observe; close the metrics before you close the swarm
+   */
   public SwarmMetrics(Swarm swarm) {
     this.swarm = swarm;
   }
 
+  /**
+   * Registers the swarm's meters in a registry, and keeps them up to date until {@link #close} is
+   * called. Events such as ended tasks and finished updates are counted from this call on. Call
+   * this method once for each registry.
+   *
+   * @param registry the registry that receives the meters
+   */
   @Override
   public synchronized void bindTo(MeterRegistry registry) {
     recordings.add(new Recording(swarm, registry));
   }
 
-  /** Takes the meters out of their registries. */
+  /**
+   * Stops observing the swarm, and removes the meters from all registries that they were bound to.
+   * The swarm and the registries stay open.
+   */
   @Override
   public synchronized void close() {
     recordings.forEach(Recording::close);

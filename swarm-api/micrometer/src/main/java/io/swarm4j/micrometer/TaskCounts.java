@@ -13,19 +13,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many tasks are how far, and why they wait. They are counted when a gauge is read, once for
- * each state: a task changes many times between two scrapes. Thread-safe.
+ * Counts tasks by service and phase, and by the reason for which they are waiting. The tasks are
+ * counted lazily when a gauge is read, at most once per version of the state, because a task
+ * changes many times between two scrapes. This class is thread-safe.
  */
 final class TaskCounts {
 
-  /** How far a task is, as coarse as a graph needs it. */
+  /** A coarse grouping of task states that is suitable for graphs. */
   enum Phase {
     PENDING,
     PREPARING,
     STARTING,
     RUNNING;
 
-    /** That of a state; null for tasks that have ended. */
+    /** Returns the phase of a task state, or null if the state means that the task has ended. */
     static @Nullable Phase of(TaskState state) {
       return switch (state) {
         case NEW, PENDING -> PENDING;
@@ -56,7 +57,7 @@ final class TaskCounts {
     return waiting.getOrDefault(reason, 0);
   }
 
-  @SuppressWarnings("ReferenceEquality") // a view never changes
+  @SuppressWarnings("ReferenceEquality") // Views are immutable, so identity is enough.
   private void count() {
     View view = newest;
     if (view != counted) {
@@ -76,7 +77,8 @@ final class TaskCounts {
     if (reason != null && phase != Phase.RUNNING) {
       waiting.merge(reason.getClass(), 1, Integer::sum);
     }
-    // What a lost node was last heard to run does not make up for what is missing elsewhere.
+    // Tasks on a lost node are not counted, because their last reported state would hide the
+    // missing replicas.
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     boolean down = node != null && node.status().state() == NodeState.DOWN;
     if (!down && !(reason instanceof Reason.NodeLost)) {

@@ -19,11 +19,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Why tasks wait and end, and how long they take to run. */
+/**
+ * Registers and updates the meters for why tasks wait or end, and for how long tasks take to start
+ * or to be replaced.
+ */
 final class TaskMeters {
   private final Map<Class<?>, Counter> ended = new HashMap<>();
 
-  /** When the last task of a place was lost, for as long as no other runs there. */
+  /**
+   * The time at which each slot lost its task. An entry is removed when a task runs in the slot
+   * again.
+   */
   private final Map<Place, Instant> losses = new HashMap<>();
 
   private final Timer start;
@@ -48,19 +54,26 @@ final class TaskMeters {
             "swarm.task.replacement", "Time from the loss of a task until its replacement runs");
   }
 
-  /** {@code NoSuitableNode} becomes {@code no_suitable_node}; tasks without a reason were asked. */
+  /**
+   * Returns the tag value for a reason class, such as {@code no_suitable_node} for {@code
+   * NoSuitableNode}. {@code InProgress} becomes {@code none}, which is the value for tasks that
+   * were stopped on request.
+   */
   private static String text(Class<?> reason) {
     return reason == Reason.InProgress.class
         ? "none"
         : reason.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 
-  /** Forgets what was lost, for a new look at the whole state. */
+  /** Discards the recorded task losses, before the whole state is read again. */
   void reset() {
     losses.clear();
   }
 
-  /** Takes note of a task that runs now, or has ended. */
+  /**
+   * Records the start time or the end reason of a task that has just started running or has just
+   * ended.
+   */
   void changed(Task before, Task after, View view) {
     if (before.state() == after.state()) {
       return;
@@ -84,7 +97,10 @@ final class TaskMeters {
     }
   }
 
-  /** Whether it has ended without being told to; a job is done when it completes. */
+  /**
+   * Returns whether a task has ended unexpectedly. A task that was shut down, whose service is
+   * gone, or that completed as part of a job is not a loss.
+   */
   private static boolean isLoss(Task ended, View view) {
     Service service = view.service(ended.serviceId());
     return ended.state() != TaskState.SHUTDOWN
@@ -92,7 +108,10 @@ final class TaskMeters {
         && !(ended.state() == TaskState.COMPLETE && service.spec().mode().isJob());
   }
 
-  /** Takes note of the tasks of a node that is lost, or back. */
+  /**
+   * Records the tasks of a node as lost when the node goes down, and discards these losses when the
+   * node returns.
+   */
   void changed(@Nullable Node before, Node after, View view) {
     boolean wasLost = before != null && before.status().state() == NodeState.DOWN;
     boolean isLost = after.status().state() == NodeState.DOWN;
@@ -108,12 +127,12 @@ final class TaskMeters {
     }
   }
 
-  /** Forgets the losses of a service that is gone. */
+  /** Discards the recorded task losses of a removed service. */
   void removed(ServiceId service) {
     losses.keySet().removeIf(place -> place.service().equals(service));
   }
 
-  /** Where tasks follow each other. */
+  /** Identifies a slot of a service, in which a new task replaces a lost task. */
   private record Place(ServiceId service, SlotKey slot) {
     static Place of(Task task) {
       return new Place(task.serviceId(), task.slot());

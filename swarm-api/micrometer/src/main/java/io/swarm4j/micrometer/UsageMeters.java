@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What services and scopes use. The nodes are asked when a meter is read, once for a whole look at
- * the registry. If the answer is late or fails, the meters show the one before.
+ * Registers the meters for the CPU, memory and connection usage of services and scopes. Reading a
+ * meter queries the nodes, and the answer is cached so that one scrape causes only one query. If
+ * the query fails or times out, the meters keep their previous values.
  */
 final class UsageMeters {
   private static final Duration FRESH = Duration.ofSeconds(1);
@@ -49,13 +50,16 @@ final class UsageMeters {
         });
   }
 
-  /** Registers the meters of a service, which the caller removes. */
+  /**
+   * Registers and returns the usage meters of a service. The caller is responsible for removing
+   * them.
+   */
   List<Meter> ofService(ServiceId service, String name) {
     return register(
         "swarm.service", Tags.of("service", name), report -> report.services().get(service));
   }
 
-  /** Has meters for these scopes and no others. */
+  /** Registers usage meters for the given scopes, and removes the meters of all other scopes. */
   void setScopes(Set<String> names) {
     for (String name : List.copyOf(scopes.keySet())) {
       List<Meter> gone = names.contains(name) ? null : scopes.remove(name);
@@ -114,7 +118,7 @@ final class UsageMeters {
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
       } catch (ExecutionException | TimeoutException | SwarmException unanswered) {
-        // a scrape must also work while no manager leads
+        // Keep the previous report, because a scrape must also work while there is no leader.
       }
       readAt = swarm.time().now();
     }

@@ -1,5 +1,5 @@
 /**
- * The metrics of a swarm, for any registry of Micrometer.
+ * Publishes the metrics of a swarm to any Micrometer registry.
  *
  * <p>Start with {@link io.swarm4j.micrometer.SwarmMetrics}.
  */

@@ -12,34 +12,47 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the addresses of a member, and is what it remembers of them.
+ * Chooses the listen, advertise and data path addresses of a node, and holds the values that the
+ * node saves between restarts.
  *
- * <p>What was named last counts: an option of {@code init} or {@code join} over the builder's
- * setting, and a setting that has changed since over that option. An address that the node has
- * chosen stays for as long as its host has it.
+ * <p>The most recent explicit setting wins. An option of {@code init} or {@code join} overrides the
+ * builder's setting, and a builder setting that has changed since then overrides that option. An
+ * address that the node has chosen automatically is kept for as long as the host has it.
  *
- * @param inUse the addresses that follow from those named
- * @param named addresses or interfaces, as the user gave them
- * @param configured what the builder was told last
- * @param link the interface that had the advertised address; empty if none did
+ * @param inUse the concrete addresses that the node uses, as derived from {@code named}
+ * @param named the addresses or interface names that the user has specified
+ * @param configured the builder's most recent settings, which are kept to detect changes
+ * @param link the network interface that had the advertised address, or an empty string if no
+ *     interface had it
  */
 public record AddressSelection(
     NodeAddresses inUse, NodeAddresses named, NodeAddresses configured, String link) {
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** Of a node that remembers nothing; yet to be settled. */
+  /**
+   * Returns the initial selection of a node that has no saved addresses. Call {@link #settle} on
+   * the result to choose concrete addresses.
+   */
   public static AddressSelection of(NodeAddresses configured) {
     return new AddressSelection(NodeAddresses.NONE, configured, configured, "");
   }
 
-  /** With the options of {@code init} or {@code join}; yet to be settled. */
+  /**
+   * Returns a copy in which the options of {@code init} or {@code join} override the specified
+   * addresses. Call {@link #settle} on the result to choose concrete addresses.
+   */
   public AddressSelection with(EntryOptions options) {
     return new AddressSelection(inUse, named.with(options), configured, link);
   }
 
   /**
-   * Of a member that has found itself at an entry of its list; yet to be settled. An address of its
-   * host counts as chosen, so that it follows the host's changes; any other as named.
+   * Returns the selection for a member that has recognized {@code entry} of the member list as its
+   * own address. An explicit advertise address takes precedence over the entry. Call {@link
+   * #settle} on the result to choose concrete addresses.
+   *
+   * <p>If the entry is an address of this host, it is treated as automatically chosen, so that the
+   * node follows later address changes of the host. Any other entry becomes the explicit advertise
+   * address.
    */
   public AddressSelection listedAt(HostPort entry) {
     if (named.advertise() != null || entry.equals(named.listen())) {
@@ -55,7 +68,10 @@ public record AddressSelection(
             inUse, new NodeAddresses(named.listen(), entry, named.dataAddress()), configured, link);
   }
 
-  /** At a start with the builder's current settings; yet to be settled. */
+  /**
+   * Returns a copy with the builder settings that have changed since the previous start. Call
+   * {@link #settle} on the result to choose concrete addresses.
+   */
   AddressSelection reconfigured(NodeAddresses now) {
     HostPort listen = latest(now, NodeAddresses::listen);
     HostPort advertise = latest(now, NodeAddresses::advertise);
@@ -64,12 +80,14 @@ public record AddressSelection(
             && !listen.host().equals(named.listener().host())
             && !new NodeAddresses(listen, null, null).listensAnywhere();
     if (listensElsewhere && now.advertise() == null && !link.isEmpty()) {
-      advertise = null; // it would be called at an address of its host where it does not listen
+      // Other nodes would otherwise connect to a local address on which this node no longer
+      // listens.
+      advertise = null;
     }
     String data = latest(now, NodeAddresses::dataAddress);
     boolean moves = !Objects.equals(advertise, named.advertise());
     if (moves && now.dataAddress() == null && Objects.equals(data, named.advertisedHost())) {
-      data = null; // it moves with the advertised one
+      data = null; // The data path address follows the advertised address.
     }
     return new AddressSelection(
         inUse,
@@ -90,7 +108,11 @@ public record AddressSelection(
     return setting != null && !setting.equals(before);
   }
 
-  /** With the address that a manager of an earlier version has chosen, which did not note it. */
+  /**
+   * Returns a copy that uses {@code host} as the automatically chosen advertise address, unless an
+   * advertise address is already in use. This recovers the address of a manager from an earlier
+   * version, which did not save its choice.
+   */
   AddressSelection foundAt(String host) {
     return inUse.advertise() != null
         ? this
@@ -102,10 +124,13 @@ public record AddressSelection(
   }
 
   /**
-   * Chooses the addresses to start with.
+   * Returns a copy with the concrete addresses that the node starts with, chosen from the host's
+   * current addresses.
    *
-   * @param managers of several addresses, the one that leads to them is chosen
-   * @throws InvalidSpecException if the host has several and nothing tells which one is meant
+   * @param managers the addresses of managers; if the host has several addresses, the address with
+   *     a route to a manager is chosen
+   * @throws InvalidSpecException if the host has several addresses and neither a setting nor a
+   *     manager decides between them
    */
   public AddressSelection settle(List<String> managers) {
     return settle(HostAddresses.read(), managers);
@@ -117,7 +142,10 @@ public record AddressSelection(
     return choose(host, new HostPort(at, listen.port()), managers, false);
   }
 
-  /** Replaces what the host of a running node has lost, where it can. The listener stays. */
+  /**
+   * Returns a copy in which addresses that the host of a running node has lost are replaced where
+   * possible. The listen address does not change.
+   */
   AddressSelection follow(HostAddresses host) {
     AddressSelection now = choose(host, inUse.listener(), List.of(), true);
     return now.link.isEmpty() ? new AddressSelection(now.inUse, named, configured, link) : now;
@@ -144,14 +172,17 @@ public record AddressSelection(
         host.linkOf(advertised));
   }
 
-  /** An address of the interface of that name, else the name itself. */
+  /**
+   * Returns an address of the network interface called {@code name}, preferring {@code last}. If
+   * {@code name} is not an interface, it is treated as an address or host name.
+   */
   private static String resolve(
       HostAddresses host, String name, @Nullable String last, boolean running) {
     List<String> ofLink = host.on(name);
     if (!ofLink.isEmpty()) {
       return last != null && ofLink.contains(last) ? last : ofLink.get(0);
     } else if (running && last != null) {
-      return last; // an interface may be between two addresses
+      return last; // The interface may be waiting for its new address.
     } else if (host.links().contains(name)) {
       throw new UnavailableException("interface " + name + " has no IPv4 address");
     }
@@ -169,7 +200,8 @@ public record AddressSelection(
     if (!ofLink.isEmpty()) {
       return ofLink.get(0);
     } else if (last != null && (running || usable.isEmpty())) {
-      return last; // another interface is no replacement for one that may come back
+      // Do not switch to another interface, because the previous interface may come back.
+      return last;
     } else if (usable.size() <= 1) {
       return usable.isEmpty() ? LOOPBACK : usable.get(0);
     } else if (!managers.isEmpty()) {
@@ -191,7 +223,10 @@ public record AddressSelection(
     return host.startsWith("127.") || host.equals("::1") || host.equals("localhost");
   }
 
-  /** Reads {@link #text}, or what earlier versions wrote: the named addresses alone. */
+  /**
+   * Parses properties that were written by {@link #text}. Earlier versions saved only the addresses
+   * that the user had specified, and that format is accepted too.
+   */
   static AddressSelection read(Properties file) {
     NodeAddresses inUse = read(file, "");
     return new AddressSelection(
@@ -211,7 +246,7 @@ public record AddressSelection(
         data.isEmpty() ? null : data);
   }
 
-  /** As a file of properties. */
+  /** Returns this selection in the format of a properties file. */
   String text() {
     return text(inUse, "")
         + text(named, "named.")

@@ -15,14 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that the host of a running node has lost one of the node's addresses, and follows the
- * change, or reports it if the address was named.
+ * Periodically checks whether the host of a running node still has the node's addresses. A lost
+ * address is replaced if it was chosen automatically or through an interface name. Otherwise the
+ * loss is reported as a problem.
  */
 final class AddressWatch {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   static final Duration PERIOD = Duration.ofSeconds(2);
 
-  /** An address that the host did not have may come at any time. */
+  /**
+   * The maximum number of consecutive checks that skip listing all interfaces. The full list must
+   * still be read occasionally, because the host can gain an address at any time.
+   */
   private static final int MAX_SKIPPED = 30;
 
   private final String node;
@@ -37,11 +41,12 @@ final class AddressWatch {
   private volatile List<String> troubles = List.of();
 
   /**
-   * Looks at nothing before {@link #start}.
+   * Creates a watch that does nothing until {@link #start} is called.
    *
-   * @param node its name, for messages
-   * @param surelyHas is much cheaper than {@code host}, which lists the interface of each container
-   * @param moved gets the new addresses, on the loop
+   * @param node the name of the node, for messages
+   * @param surelyHas a quick check that the host has an address; it is much cheaper than {@code
+   *     host}, which lists the interface of every container
+   * @param moved is called on the loop with the new addresses
    */
   AddressWatch(
       String node,
@@ -64,7 +69,10 @@ final class AddressWatch {
     }
   }
 
-  /** A sentence for each address that is lost. Any thread. */
+  /**
+   * Returns a message for each address that the host has lost. This method can be called from any
+   * thread.
+   */
   List<String> troubles() {
     return troubles;
   }
@@ -94,7 +102,9 @@ final class AddressWatch {
 
   private void compare(HostAddresses present) {
     boolean misses = !lost(present).isEmpty();
-    boolean lasts = misses && missedBefore; // a lease that is renewed is gone for a moment
+    // A loss must be seen twice, because an address disappears briefly while its DHCP lease is
+    // renewed.
+    boolean lasts = misses && missedBefore;
     missedBefore = misses;
     if (lasts) {
       AddressSelection now = places.follow(present);
@@ -111,7 +121,10 @@ final class AddressWatch {
     troubles = found;
   }
 
-  /** One that the host never had may be translated. */
+  /**
+   * Returns the addresses in use that the host once had but no longer has. An address that the host
+   * never had is not considered lost, because it may be translated by NAT.
+   */
   private List<String> lost(HostAddresses present) {
     inUse().filter(present::has).forEach(had::add);
     return inUse().filter(each -> had.contains(each) && !present.has(each)).toList();

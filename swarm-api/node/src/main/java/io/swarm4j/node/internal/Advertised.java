@@ -4,21 +4,26 @@ import io.swarm4j.node.internal.rpc.HostPort;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The advertise address, at which other nodes call this one. */
+/** Helper methods for the advertise address, at which other nodes connect to this node. */
 public final class Advertised {
   private Advertised() {}
 
   /**
-   * That of a node whose {@link AddressSelection} are settled.
+   * Returns the advertise address of a node whose addresses have been chosen by {@link
+   * AddressSelection#settle}.
    *
-   * @param port of the listener
+   * @param port the port on which the node listens, which is used if the advertise address has no
+   *     port
    */
   public static HostPort address(NodeSettings settings, int port) {
     HostPort settled = Objects.requireNonNull(settings.addresses().advertise(), "not settled");
     return settled.port() == 0 ? settled.withPort(port) : settled;
   }
 
-  /** The address of this host to which one that it does not have is translated; null if unknown. */
+  /**
+   * Returns the local address behind an advertise address that is translated by NAT, or null if it
+   * is unknown. The result is the source address of this host's route to {@code translated}.
+   */
   public static @Nullable String behind(String translated) {
     return HostAddresses.source(new HostPort(translated, HostPort.DEFAULT_PORT));
   }

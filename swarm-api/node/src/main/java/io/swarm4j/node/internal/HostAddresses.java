@@ -20,25 +20,29 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The IPv4 addresses of this host at one moment.
+ * A snapshot of the IPv4 addresses of this host.
  *
- * @param links the names of its interfaces
- * @param routes gives the source address of packets to a peer; null if there is no route
+ * @param links the names of the host's network interfaces
+ * @param routes returns the source address that the host uses to reach a peer, or null if there is
+ *     no route
  */
 record HostAddresses(
     List<Entry> all, Set<String> links, Function<HostPort, @Nullable String> routes) {
-  /** The interfaces of containers, which other machines do not reach. */
+  /** Matches the names of container bridges and interfaces, which other machines cannot reach. */
   private static final Pattern OF_CONTAINERS =
       Pattern.compile("docker0|docker_gwbridge|br-[0-9a-f]{12}|veth.*|s4j[bx][0-9]+");
 
   /**
-   * An address and its interface.
+   * An address and the name of the network interface that has it.
    *
-   * @param usable whether other machines may reach it
+   * @param usable whether other machines may be able to reach the address
    */
   record Entry(String address, String link, boolean usable) {}
 
-  /** Reads them. Those of a subnet come before single ones, as floating addresses are. */
+  /**
+   * Reads the current addresses of this host. For each interface, addresses with a subnet come
+   * before single-host addresses, which are typically floating IPs.
+   */
   static HostAddresses read() {
     List<Entry> all = new ArrayList<>();
     Set<String> links = new HashSet<>();
@@ -76,7 +80,7 @@ record HostAddresses(
 
   static @Nullable String source(HostPort peer) {
     try (DatagramSocket route = new DatagramSocket()) {
-      route.connect(peer.resolve()); // which sends nothing
+      route.connect(peer.resolve()); // Connecting a UDP socket sends no packet.
       InetAddress source = route.getLocalAddress();
       return source.isAnyLocalAddress() ? null : source.getHostAddress();
     } catch (IOException noRoute) {
@@ -84,7 +88,10 @@ record HostAddresses(
     }
   }
 
-  /** Whether the host reaches an address from that address, which it then has. */
+  /**
+   * Returns whether the host uses {@code address} as the source address for reaching {@code
+   * address}, which proves that the address is local.
+   */
   static boolean isOwnSource(String address) {
     return address.equals(source(new HostPort(address, HostPort.DEFAULT_PORT)));
   }
@@ -93,7 +100,10 @@ record HostAddresses(
     return !linkOf(address).isEmpty();
   }
 
-  /** The interface that has an address; empty if none does. */
+  /**
+   * Returns the name of the interface that has the address, or an empty string if no interface has
+   * it.
+   */
   String linkOf(@Nullable String address) {
     return all.stream()
         .filter(each -> each.address().equals(address))
@@ -102,17 +112,23 @@ record HostAddresses(
         .orElse("");
   }
 
-  /** Those of an interface. */
+  /** Returns the addresses of the given network interface. */
   List<String> on(String link) {
     return all.stream().filter(each -> each.link().equals(link)).map(Entry::address).toList();
   }
 
-  /** Those that other machines may reach. */
+  /**
+   * Returns the addresses that other machines may be able to reach. Loopback, link-local and
+   * container interfaces are excluded, as are interfaces that are down.
+   */
   List<String> usable() {
     return all.stream().filter(Entry::usable).map(Entry::address).toList();
   }
 
-  /** The one from which the first of some peers is called that has a route; null if none has. */
+  /**
+   * Returns the source address of the route to the first peer that has a route, or null if no peer
+   * has a route.
+   */
   @Nullable String toward(List<String> peers) {
     for (String peer : peers) {
       String source = routes.apply(HostPort.parse(peer));

@@ -30,8 +30,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * The facade's access to one manager of many: reads its own copy of the state, and hands writes to
- * the leader, wherever that is.
+ * Connects the public {@code Swarm} API to the manager of a node process. Reads use this manager's
+ * replica of the state, and writes and task streams are forwarded to the leader.
+ *
+ * <p>This record has no state of its own and can be called from any thread. {@link #view} first
+ * waits until the replica has caught up. That costs a round trip if there are other managers, but
+ * guarantees that a read sees every confirmed write.
  */
 record ManagerBackend(
     ManagerPart part,
@@ -61,10 +65,15 @@ record ManagerBackend(
 
   @Override
   public CompletionStage<?> caughtUp() {
-    return part.caughtUp(); // a leader may have been replaced without knowing it yet
+    // A leader must check too, because it may have been replaced without knowing it.
+    return part.caughtUp();
   }
 
-  /** A follower knows that its copy is past if that lists this node as connected, and it is not. */
+  /**
+   * Returns whether the node states in this manager's replica are confirmed by a current leader. A
+   * follower knows that its replica is stale if the replica lists this node as ready while the
+   * node's agent has no session.
+   */
   @Override
   public boolean isLed() {
     if (manager().isLeading()) {
@@ -81,7 +90,11 @@ record ManagerBackend(
     return forwarder.submit(context, request);
   }
 
-  /** The commands of other nodes are not known here. */
+  /**
+   * Returns a fault for each health probe that this node's runtime cannot run. In a swarm with
+   * several nodes the result is empty, because the commands that other nodes support are not known
+   * here.
+   */
   @Override
   public List<Fault> unanswerable(State state, ContainerSpec spec) {
     return state.nodes().size() == 1 ? runtime.unanswerable(spec) : List.of();
@@ -109,7 +122,10 @@ record ManagerBackend(
     return Map.of(part.id(), runtime);
   }
 
-  /** Ends what was opened through the facade; the node owns all else. */
+  /**
+   * Closes the resources that were opened through the {@code Swarm} API. The node owns and closes
+   * everything else, including the manager.
+   */
   @Override
   public void close(Host facade, Duration limit) {
     facade.release();

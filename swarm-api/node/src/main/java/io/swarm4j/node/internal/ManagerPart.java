@@ -80,13 +80,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The manager role of a node process: its replica of the state, and the server of the node
- * protocol.
+ * The manager role of a node process. This class assembles and owns the manager's replica of the
+ * state, its reconcilers, its certificate issuer and the gRPC server that other nodes call. It also
+ * keeps the nodes informed about the manager addresses and the trusted root certificates.
+ *
+ * <p>{@link MemberNode} creates an instance whenever the node becomes a manager, and calls {@link
+ * #listen} and then {@link #open}. Listening first makes the manager's address known before the log
+ * starts, at the cost that early callers are told to retry.
+ *
+ * <p>Commits and leadership changes are handled on the manager's loop. Certificate signing and key
+ * files use a separate executor, because the loop must not block. The accessors can be called from
+ * any thread.
  */
 public final class ManagerPart implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerPart.class);
 
-  /** How often to look for managers in a state that came as a whole. */
+  /**
+   * How often the manager addresses are read from the state. Polling is needed because a snapshot
+   * replaces the state without producing commits.
+   */
   private static final Duration LEARN_PERIOD = Duration.ofSeconds(2);
 
   private final Closeables resources = new Closeables();
@@ -112,18 +124,19 @@ public final class ManagerPart implements AutoCloseable {
 
   private volatile HostPort address;
   private volatile FromManager managers = new FromManager.ManagersAre(List.of());
-  private List<Node> managerNodes = List.of(); // of the manager's loop
-  private long learned = -1; // of the manager's loop
-  private String warned = ""; // of the manager's loop
+  private List<Node> managerNodes = List.of(); // Accessed only on the manager's loop.
+  private long learned = -1; // Accessed only on the manager's loop.
+  private String warned = ""; // Accessed only on the manager's loop.
 
   /**
-   * Puts the parts together; {@link #open} lets them begin.
+   * Assembles the manager, which does not start until {@link #open} is called.
    *
-   * @param group its share in the managers' log
-   * @param incarnation tells this process from others with the same identity
-   * @param audit what is done through this manager
-   * @param dataPlane that of its machine, if the swarm has several; else null
-   * @param toSelf gets what other nodes would be told
+   * @param group this manager's membership in the Raft group
+   * @param incarnation distinguishes this process from other processes with the same node identity
+   * @param audit records the requests that are made through this manager
+   * @param dataPlane the data plane of this machine if the swarm can span several machines, or null
+   *     otherwise
+   * @param toSelf receives the messages that other nodes would receive through their sessions
    */
   ManagerPart(
       NodeSettings settings,
@@ -205,7 +218,10 @@ public final class ManagerPart implements AutoCloseable {
     return planes.survey();
   }
 
-  /** Listens for other nodes; they are told to wait until {@link #open}. */
+  /**
+   * Starts the gRPC server for other nodes. Until {@link #open} is called, callers are told to
+   * retry later.
+   */
   void listen(
       GrpcEventLoops loops,
       ManagerClient client,
@@ -241,13 +257,15 @@ public final class ManagerPart implements AutoCloseable {
     peers.start(manager.loop(), work);
   }
 
-  /** Its host has another address; the ports stay. */
+  /** Changes the advertised host of this manager, and keeps its ports. */
   void moveTo(String host) {
     address = new HostPort(host, address.port());
     group.moveTo(host);
   }
 
-  /** Whether its copy of the state says where it is now. */
+  /**
+   * Returns whether this manager's replica of the state contains the manager's current addresses.
+   */
   boolean isRecorded() {
     Node node = view().node(self);
     Node.ManagerStatus status = node == null ? null : node.manager();
@@ -255,45 +273,61 @@ public final class ManagerPart implements AutoCloseable {
         && whereabouts().equals(new ManageRequest(status.address(), status.raft()));
   }
 
-  /** Reads the log and follows it; after {@link #listen}. */
+  /** Replays the log and starts following it. Call this method after {@link #listen}. */
   void open() {
     manager.open();
     manager.loop().execute(this::learnPeers);
   }
 
-  /** Where other nodes call; after {@link #listen}. */
+  /**
+   * Returns the address at which other nodes reach this manager. The address is valid after {@link
+   * #listen}.
+   */
   public HostPort address() {
     return address;
   }
 
-  /** Where this manager is found; after {@link #listen}. */
+  /**
+   * Returns this manager's node API address and Raft address. The addresses are valid after {@link
+   * #listen}.
+   */
   public ManageRequest whereabouts() {
     return new ManageRequest(address.toString(), group.address().toString());
   }
 
-  /** Whether any leader has sent this manager something for its log. */
+  /**
+   * Returns whether this manager's Raft log currently knows of a leader, which shows that the
+   * leader can reach this manager.
+   */
   boolean isSpokenTo() {
     return group.leader() != null;
   }
 
-  /** Whether a reader of the current state would have to wait for other managers. */
+  /**
+   * Returns whether an up-to-date read would have to wait for other managers, because no leader is
+   * known or this manager's store has failed.
+   */
   public boolean isLeaderless() {
-    NodeId named = group.leader(); // a leader that steps down still names itself for a moment
+    // A leader that is stepping down briefly still reports itself as the leader.
+    NodeId named = group.leader();
     boolean led = manager.isLeading() || (named != null && !named.equals(self));
     return manager.store().failure().isPresent() || (!led && !isOnlyManager());
   }
 
-  /** Why this manager cannot write its log, for good or for the time being. */
+  /**
+   * Returns the reason why this manager cannot write its log, temporarily or permanently, or empty
+   * if it can.
+   */
   Optional<String> logTrouble() {
     return manager.store().failure().map(Throwable::getMessage).or(group::trouble);
   }
 
-  /** Whether no other manager could lead. */
+  /** Returns whether this manager is the only member of the Raft group. */
   boolean isOnlyManager() {
     return group.isOnlyMember();
   }
 
-  /** Completes when this manager leads for the first time. */
+  /** Returns a stage that completes when this manager becomes the leader for the first time. */
   public CompletionStage<@Nullable Void> leads() {
     return leads;
   }
@@ -306,7 +340,7 @@ public final class ManagerPart implements AutoCloseable {
     return assembly;
   }
 
-  /** Admits nodes while this manager leads. */
+  /** Returns the service that admits new nodes while this manager is the leader. */
   public JoinService joins() {
     return joins;
   }
@@ -319,20 +353,27 @@ public final class ManagerPart implements AutoCloseable {
     return network;
   }
 
-  /** What tasks find by name. */
+  /** Returns the resolver that answers the name lookups of tasks from this manager's replica. */
   NameResolver names() {
     return names;
   }
 
-  /** This manager's copy of the state, also when it can write no more. */
+  /**
+   * Returns this manager's replica of the state. The replica stays readable after the log has
+   * failed.
+   */
   public View view() {
     return manager.store().view();
   }
 
-  /** The facade's access to this manager; once, after {@link #listen}. */
+  /**
+   * Creates the backend through which the {@code Swarm} API uses this manager. Call this method
+   * once, after {@link #listen}.
+   */
   ManagerBackend backend(
       Runtime runtime, ManagerClient client, BooleanSupplier connected, PeerCheck peers) {
-    resources.own(reads); // closed first: its readers wait for the manager's loop
+    // Registered last so that it is closed first, because its readers wait for the manager's loop.
+    resources.own(reads);
     return new ManagerBackend(
         this,
         runtime,
@@ -345,14 +386,20 @@ public final class ManagerPart implements AutoCloseable {
         new Waiting(settings.time()));
   }
 
-  /** Completes once this manager has every change that was confirmed before the call. */
+  /**
+   * Returns a stage that completes once this manager's replica has every change that was confirmed
+   * before the call.
+   */
   public CompletionStage<Void> caughtUp() {
     return manager.isLeading() && isOnlyManager()
         ? CompletableFuture.completedFuture(null)
         : reads.caughtUp();
   }
 
-  /** A follower is reachable if it has a session and its copy of the log answers. */
+  /**
+   * Returns the current status of a manager, as seen by this leader. A follower is reachable if its
+   * agent has a session and its Raft member responds.
+   */
   private Node.ManagerStatus observe(Node node) {
     if (node.id().equals(self)) {
       return new Node.ManagerStatus(true, true, address.toString(), group.address().toString());
@@ -363,7 +410,11 @@ public final class ManagerPart implements AutoCloseable {
     return new Node.ManagerStatus(false, reachable, known.address(), known.raft());
   }
 
-  /** The only manager is answered by itself, even while it still reads its own log. */
+  /**
+   * Returns a stage that completes once this manager has applied all committed entries. The stage
+   * fails if neither this nor another manager is the leader. That check is needed because the only
+   * manager of a swarm answers its own read barrier even while it is still replaying its log.
+   */
   private CompletionStage<Void> barrier() {
     return group
         .barrier()
@@ -378,7 +429,7 @@ public final class ManagerPart implements AutoCloseable {
             });
   }
 
-  /** Where the leader is found; null if unknown. */
+  /** Returns the node API address of the leader, or null if it is unknown. */
   @Nullable String leader() {
     if (manager.isLeading()) {
       return address.toString();
@@ -389,7 +440,11 @@ public final class ManagerPart implements AutoCloseable {
     return status == null || status.address().isEmpty() ? null : status.address();
   }
 
-  /** Tells a node what it may have missed. */
+  /**
+   * Sends the current manager addresses and trusted roots to a node that has opened a session,
+   * because the node may have missed changes. A node whose role has changed is also asked to renew
+   * its certificate.
+   */
   private void welcome(SessionCalls.Call call) {
     View view = view();
     call.say(managers);
@@ -422,7 +477,10 @@ public final class ManagerPart implements AutoCloseable {
     }
   }
 
-  /** Learns where the other managers are from the whole state; what commits change comes after. */
+  /**
+   * Periodically reads the addresses of the other managers from the whole state. Changes that
+   * arrive as commits are handled by {@link #committed}.
+   */
   private void learnPeers() {
     View view = view();
     if (view.revision() != learned) {
@@ -430,7 +488,8 @@ public final class ManagerPart implements AutoCloseable {
       learnManagers(view);
       warnOfSettings();
     }
-    managerNodes.forEach(this::learnPeer); // what they have said themselves expires
+    // This is repeated because an address that a manager has suggested for itself expires.
+    managerNodes.forEach(this::learnPeer);
     autolock.poll();
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
   }
@@ -454,7 +513,10 @@ public final class ManagerPart implements AutoCloseable {
     warned = warning;
   }
 
-  /** Has another manager lead, in a swarm with a failover time. Blocks, within bounds. */
+  /**
+   * Transfers leadership to another manager, if this manager is the leader and the swarm has a
+   * failover time. Blocks for at most one second.
+   */
   void handOver() {
     if (manager.isLeading()
         && view().revision() > 0
@@ -463,7 +525,7 @@ public final class ManagerPart implements AutoCloseable {
     }
   }
 
-  /** Tries once to have another manager lead. Blocks for a second at most. */
+  /** Makes one attempt to transfer leadership to another manager. Blocks for at most one second. */
   public void giveUpLeadership() {
     group.handOver(view());
   }
@@ -485,14 +547,17 @@ public final class ManagerPart implements AutoCloseable {
     }
   }
 
-  /** The data key was readable on the disk until now. */
+  /**
+   * Rotates the log's data key if this manager is the leader. This is called when the autolock key
+   * has changed, because the old data key could be read from the disk until then.
+   */
   private void renewDataKey() {
     if (manager.isLeading()) {
       var unused = rotateKeys();
     }
   }
 
-  /** Encrypts with a new data key from now on. On the leader. */
+  /** Replaces the data key that encrypts new log entries. Only the leader can do this. */
   public CompletionStage<Void> rotateKeys() {
     return group
         .rotateKeys()
@@ -562,15 +627,22 @@ public final class ManagerPart implements AutoCloseable {
       if (address != null) {
         calls.ledBy(address);
       }
-      autolock.follow(); // a snapshot changes the state without a commit, and is followed by this
+      // Installing a snapshot changes the state without a commit, but is followed by this callback.
+      autolock.follow();
       early.poll();
     }
   }
 
-  /** What the state says of callers, and this manager of itself. */
+  /**
+   * Authorizes incoming calls from this manager's replica of the state, and reports whether this
+   * manager can serve them.
+   */
   private final class Standing implements AuthInterceptor.Membership {
 
-    /** Until the state was read, every level is accepted. */
+    /**
+     * Returns the feature level of the swarm. Until the state has been loaded, this is the lowest
+     * level, so that every caller is accepted.
+     */
     @Override
     public int featureLevel() {
       View view = view();

@@ -16,16 +16,21 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Promotes and demotes a node, and announces its manager to the leader until that has heard it. */
+/**
+ * Starts and stops the manager of a node when the node is promoted or demoted. It also announces
+ * the manager's addresses to the leader until the leader has accepted them.
+ */
 final class ManagerSupervisor {
   private static final Logger LOG = LoggerFactory.getLogger(MemberNode.class);
   static final Duration ANNOUNCE_LIMIT = Duration.ofSeconds(60);
   static final Duration ANNOUNCE_RETRY = Duration.ofSeconds(1);
 
-  /** How long a manager that joins waits for the first word of the leader in its log. */
+  /** How long a joining manager waits for the leader's first Raft message. */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
 
-  /** How long it may take to catch up once it is spoken to. */
+  /**
+   * How long a joining manager may take to catch up with the log after the leader has contacted it.
+   */
   private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(10);
 
   private final MemberNode node;
@@ -34,7 +39,10 @@ final class ManagerSupervisor {
   private final Loop roles;
   private final Loop agentLoop;
 
-  /** Changes the role on {@code roles}, which may block. */
+  /**
+   * Creates a supervisor that performs role changes on the loop {@code roles}, where blocking is
+   * allowed.
+   */
   ManagerSupervisor(
       MemberNode node, NodeDirectory directory, LeaderCalls calls, Loop roles, Loop agentLoop) {
     this.node = node;
@@ -44,7 +52,10 @@ final class ManagerSupervisor {
     this.agentLoop = agentLoop;
   }
 
-  /** See {@link MemberNode#takePart}. */
+  /**
+   * Blocks until the leader has added the manager to the Raft group. The timeout is extended once
+   * the leader has contacted the manager, because copying the log can take long.
+   */
   void takePart(ManagerPart part) {
     Duration limit = SILENCE_LIMIT;
     while (true) {
@@ -68,7 +79,10 @@ final class ManagerSupervisor {
     }
   }
 
-  /** Asks the leader to let this manager take part, wherever it is now. */
+  /**
+   * Asks the leader to add this manager to the Raft group and to record the manager's current
+   * addresses.
+   */
   private CompletionStage<Done> announce(ManagerPart part, Duration limit) {
     return calls.call(NodeProtocol.MANAGE, part.whereabouts(), limit);
   }
@@ -76,7 +90,9 @@ final class ManagerSupervisor {
   void announceUntilHeard(ManagerPart part) {
     if (part.manager().isLeading()) {
       if (!part.isRecorded()
-          && node.manager() == part) { // it may not lead for long enough to write it
+          // Check again later, because this manager may lose leadership before it has recorded its
+          // own address.
+          && node.manager() == part) {
         agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
       }
       return;
@@ -103,7 +119,9 @@ final class ManagerSupervisor {
       return;
     }
     try {
-      directory.clearLog(); // of an earlier time as a manager, under which it was removed
+      // A log may be left from an earlier time as a manager, which ended with the node's removal
+      // from the Raft group.
+      directory.clearLog();
       announceUntilHeard(node.enter(group));
       LOG.info("this node is a manager now");
     } catch (RuntimeException failed) {

@@ -82,8 +82,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node process while it is a member of a swarm: its agent, its credentials, and the manager that
- * it starts and stops as its role changes.
+ * The running parts of a node process while the node is a member of a swarm. This class owns the
+ * node's agent, runtime, data plane, certificate renewal and connections to the managers. It starts
+ * and stops a {@link ManagerPart} as the node is promoted and demoted.
+ *
+ * <p>The agent has the same lifetime as this object, so tasks keep running during a role change. In
+ * return, every part that uses the manager must expect it to appear or disappear at any time.
+ *
+ * <p>The work is divided among several loops. The {@code -role} loop performs role changes and
+ * other work that may block. The {@code -agent} loop runs the agent, and the {@code -watch} loop
+ * applies the network state. Methods that start or stop the manager synchronize on this object.
  */
 public final class MemberNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberNode.class);
@@ -91,10 +99,13 @@ public final class MemberNode implements AutoCloseable {
   private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(5);
   private static final Duration RENEW_LIMIT = Duration.ofSeconds(30);
 
-  /** How long tasks may take to end once they are ended by force. */
+  /** How long to wait for tasks to exit after they have been killed. */
   private static final Duration LAST_STEPS = Duration.ofSeconds(2);
 
-  /** How long the only manager may take to lead before it looks for others. */
+  /**
+   * How long the only manager of a swarm waits to become the leader before its agent looks for
+   * other managers.
+   */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
 
   private final Closeables resources = new Closeables();
@@ -122,7 +133,10 @@ public final class MemberNode implements AutoCloseable {
   private volatile AuditTrail audit;
   private @Nullable MeetService members;
 
-  /** Completes when the agent may start. */
+  /**
+   * Completes when the agent may start. A node with a member list must wait until its cluster has
+   * formed.
+   */
   private volatile CompletableFuture<@Nullable Void> inUse =
       CompletableFuture.completedFuture(null);
 
@@ -133,9 +147,9 @@ public final class MemberNode implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Puts the parts together; {@link #start} lets them begin.
+   * Assembles the node, which does not start until {@link #start} is called.
    *
-   * @param memory what the node remembers of the swarm
+   * @param memory the node's saved membership data
    */
   public MemberNode(
       NodeSettings settings, NodeDirectory directory, OwnCredentials own, Memory memory) {
@@ -143,7 +157,8 @@ public final class MemberNode implements AutoCloseable {
     this.directory = directory;
     this.own = own;
     NodeNetwork network = settings.runtime().network();
-    String address = address(network, memory); // refuses before anything is open
+    // This call rejects an invalid address before any resource is opened.
+    String address = address(network, memory);
     Time time = settings.time();
     String name = "swarm-" + settings.hostname();
     Chance chance = time.newChance();
@@ -207,12 +222,15 @@ public final class MemberNode implements AutoCloseable {
             this::moveTo);
   }
 
-  /** Looks for managers at these addresses, too. */
+  /** Adds addresses at which to look for a manager when the known managers do not respond. */
   public void alsoTry(List<String> managers) {
     known.alsoTry(managers);
   }
 
-  /** Tells all parts, and through them the swarm, that this node has other addresses. */
+  /**
+   * Saves the node's new addresses and passes them to the agent, the data plane and the manager,
+   * which report them to the swarm.
+   */
   private void moveTo(AddressSelection places) {
     directory.save(places);
     settings = settings.with(places.inUse(), settings.cluster());
@@ -230,7 +248,10 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
-  /** Adds the node's name, labels, credentials and relay to what its runtime says. */
+  /**
+   * Adds the node's host name, engine labels, certificate details, reserved ports, relay address
+   * and address problems to the description from the runtime.
+   */
   private NodeDescription describe(NodeDescription said) {
     Map<String, String> labels = new TreeMap<>(said.engineLabels());
     labels.putAll(settings.engineLabels());
@@ -246,17 +267,23 @@ public final class MemberNode implements AutoCloseable {
     return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
   }
 
-  /** Those of a manager also on a worker, which may be promoted. */
+  /**
+   * Returns the ports that services must not publish. A worker also reserves the ports of a
+   * manager, because it may be promoted.
+   */
   private List<Integer> reservedPorts() {
     Set<Integer> ports = new TreeSet<>(settings.reservedPorts());
     int listen = settings.listen().port();
     if (listen != 0) {
-      ports.addAll(List.of(listen, listen + 1)); // the node API, and the managers' log
+      ports.addAll(List.of(listen, listen + 1)); // These ports serve the node API and the Raft log.
     }
     return List.copyOf(ports);
   }
 
-  /** This node's manager learns the swarm's time from what the leader tells its agent. */
+  /**
+   * Wraps the agent's transport so that this node's manager also sees the leader's messages, from
+   * which the manager learns the swarm's time.
+   */
   private Managers overheard(Managers way) {
     return (receiver, onClose) ->
         way.connect(
@@ -270,7 +297,10 @@ public final class MemberNode implements AutoCloseable {
             onClose);
   }
 
-  /** Leads to the manager of this process if it leads, else over the network. */
+  /**
+   * Returns a transport that connects the agent directly to the manager in this process if that
+   * manager is the leader, and over the network otherwise.
+   */
   private Managers orLocalLeader(RemoteManagers remote) {
     return (receiver, onClose) -> {
       ManagerPart part = manager;
@@ -282,7 +312,10 @@ public final class MemberNode implements AutoCloseable {
     };
   }
 
-  /** The runtime may not be fit for this machine: what is open by then is closed again. */
+  /**
+   * Creates the node's runtime. If that fails, for example because the machine does not support the
+   * runtime, the resources that are already open are closed.
+   */
   private Runtime newRuntime() {
     try {
       return settings
@@ -301,7 +334,10 @@ public final class MemberNode implements AutoCloseable {
     return new PeerCheck(identity().node(), state::view, settings.time());
   }
 
-  /** Of the balancer in this process; a manager's network stands for that of its machine, too. */
+  /**
+   * Takes the connection samples from the load balancer in this process. On a manager, the
+   * manager's network also covers the data plane of the machine.
+   */
   private List<Sample> takeConnections(boolean all) {
     ManagerNetwork ofManager = managerNetwork();
     if (ofManager != null) {
@@ -316,7 +352,7 @@ public final class MemberNode implements AutoCloseable {
     return part == null ? null : part.network();
   }
 
-  /** Where the tasks of this node are reached. */
+  /** Returns the address at which the tasks of this node are reached. */
   private String address(@Nullable NodeNetwork network, Memory memory) {
     if (network != null) {
       return DataPlanes.place(network, settings);
@@ -328,7 +364,11 @@ public final class MemberNode implements AutoCloseable {
     return named != null ? named : Advertised.address(settings, 0).host();
   }
 
-  /** A worker asks the leader; without one it goes by what its data plane knows, if anything. */
+  /**
+   * Returns the name resolver for this node's tasks. A manager answers from its own replica. A
+   * worker queries the leader, or uses its last known network state, if any, while it has no
+   * session.
+   */
   private NameResolver names() {
     NameResolver lastKnown = new Discovery(state::view, AddressPlan::isLoopback);
     return (name, networks) -> {
@@ -348,7 +388,11 @@ public final class MemberNode implements AutoCloseable {
     return own.credentials().identity();
   }
 
-  /** Makes this node one of a configured cluster, which has a facade already; before all else. */
+  /**
+   * Makes this node part of a cluster that is formed from a member list. The node serves {@code
+   * others} on its manager port, records requests in the audit trail of the existing {@code Swarm}
+   * API, and delays its agent until {@link #formed}. Call this method before any other.
+   */
   public synchronized void shareWith(MeetService others, AuditTrail ofFacade) {
     members = others;
     audit = ofFacade;
@@ -356,10 +400,11 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * The configured cluster is formed. Only now does the agent start, because what it declares would
-   * run, and a swarm that is still forming may be given up.
+   * Starts the agent, because the cluster has formed from its member list. The agent must not start
+   * earlier, since its declared workloads would run in a swarm that may still be abandoned.
    *
-   * @param listener told what the facade stands on, now and at each change; null on a worker
+   * @param listener receives the {@link Host} behind the {@code Swarm} API, now and after each role
+   *     change; it receives null while the node is a worker
    */
   public synchronized void formed(Consumer<@Nullable Host> listener) {
     hostListener = listener;
@@ -367,7 +412,10 @@ public final class MemberNode implements AutoCloseable {
     inUse.complete(null);
   }
 
-  /** Continues as a manager, or begins to be one. Blocks while files are read. */
+  /**
+   * Starts this node's manager with the given new or existing Raft membership. Blocks while the log
+   * is read.
+   */
   public synchronized ManagerPart manage(ManagerGroup group) {
     if (closed) {
       throw new UnavailableException("this node is closed");
@@ -394,8 +442,9 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Has the node's data plane go by the manager's state once that is the current one. Before, a
-   * manager reads in its log what was: networks that containers have would be taken from them.
+   * Makes the node's data plane follow the manager's replica once the replica has caught up. Until
+   * then the manager replays old states from its log, and following these states would remove
+   * networks that running containers use.
    */
   private void followOnceCaughtUp(ManagerPart part) {
     part.caughtUp()
@@ -415,7 +464,10 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
-  /** A node that was removed closes its published ports and overlays. */
+  /**
+   * Clears the network state of a node that was removed from the swarm, which closes the node's
+   * published ports and overlay networks.
+   */
   private synchronized void forgetSwarm() {
     if (closed || !isRemoved()) {
       return;
@@ -426,21 +478,22 @@ public final class MemberNode implements AutoCloseable {
       following = null;
       followOnceCaughtUp(part);
     }
-    state.restart(Math.max(1, state.view().revision()), List.of()); // 0 means: not known yet
+    // Revision 0 would mean that the state is not known yet.
+    state.restart(Math.max(1, state.view().revision()), List.of());
     if (dataPlane != null) {
       dataPlane.release();
     }
   }
 
-  /** Whether the leader has said that this node is no member any more. */
+  /** Returns whether the leader has reported that this node was removed from the swarm. */
   public boolean isRemoved() {
     return agent.isRemoved();
   }
 
   /**
-   * Waits until this manager has a vote.
+   * Blocks until the given manager is a voting member of the Raft group.
    *
-   * @throws UnavailableException if the leader does not let it take part, or does not reach it
+   * @throws UnavailableException if the leader does not admit the manager, or cannot reach it
    */
   public void takePart(ManagerPart part) {
     supervisor.takePart(part);
@@ -450,7 +503,7 @@ public final class MemberNode implements AutoCloseable {
     return engineOptions(settings, audit);
   }
 
-  /** The options of a node's facade. */
+  /** Builds the options for a node's {@code Swarm} API from the node's settings. */
   public static SwarmOptions engineOptions(NodeSettings settings, AuditTrail audit) {
     return SwarmOptions.named(settings.hostname(), settings.time())
         .cluster(settings.cluster())
@@ -465,11 +518,15 @@ public final class MemberNode implements AutoCloseable {
         .build();
   }
 
-  /** Lets the agent look for a manager, and watches the certificate. */
+  /**
+   * Starts certificate renewal, the address watch and the data plane, and lets the agent connect to
+   * the leader.
+   */
   public void start() {
     renewal.start();
     addresses.start();
-    if (!(runtime instanceof JvmRuntime)) { // whose tasks end with this process
+    // In-JVM tasks end with this process, so they need no saved network state.
+    if (!(runtime instanceof JvmRuntime)) {
       resources
           .own(
               new SavedNetworkState(directory.networkState(), own, state, roles, this::needsOthers))
@@ -494,7 +551,10 @@ public final class MemberNode implements AutoCloseable {
     return part == null || !part.isOnlyManager();
   }
 
-  /** Looks for the leader, which the only manager is about to be itself. */
+  /**
+   * Starts the agent, ends a drain from the previous shutdown, and announces this node's manager,
+   * if any, to the leader.
+   */
   private void meet(@Nullable ManagerPart part) {
     if (closed) {
       return;
@@ -506,12 +566,15 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
-  /** Asks for a certificate once more, and for what goes with the role. */
+  /**
+   * Requests a new certificate soon. The response also contains the Raft credentials that the node
+   * needs if its role is manager.
+   */
   public void renewSoon() {
     renewal.soon();
   }
 
-  /** The networks that this node's tasks are on, and the one of published ports. */
+  /** Returns the networks that this node's tasks are attached to, and the ingress network. */
   public List<Network> networks() {
     List<Network> known = new ArrayList<>(agent.networks());
     Network ingress = NetworkLookup.ingress(state.view());
@@ -521,7 +584,10 @@ public final class MemberNode implements AutoCloseable {
     return known;
   }
 
-  /** What keeps this node from doing its part; empty if nothing does. */
+  /**
+   * Returns a message for each problem that keeps this node from being ready, or an empty list if
+   * there is none.
+   */
   public List<String> troubles() {
     if (isRemoved()) {
       return List.of(OwnTasks.REMOVED);
@@ -545,15 +611,15 @@ public final class MemberNode implements AutoCloseable {
     return lost.isEmpty() && dataPlane != null ? dataPlane.troubles() : lost;
   }
 
-  /** The part that makes this node a manager; null if it is a worker. */
+  /** Returns this node's manager, or null if the node is a worker. */
   public @Nullable ManagerPart manager() {
     return manager;
   }
 
   /**
-   * What the facade stands on.
+   * Returns the {@link Host} that backs the {@code Swarm} API of this node's manager.
    *
-   * @throws UnavailableException on a worker
+   * @throws UnavailableException if the node is a worker
    */
   public Host host() {
     Host present = host;
@@ -563,24 +629,33 @@ public final class MemberNode implements AutoCloseable {
     return present;
   }
 
-  /** The same as far as this node goes by itself: on a worker or without a leader, its tasks. */
+  /**
+   * Returns a {@link Host} that works without a leader. On a worker or a leaderless manager, the
+   * host sees only this node's own tasks. Otherwise the result is the same as {@link #host()}.
+   */
   public Host local() {
     Host present = host;
     ManagerPart part = manager;
     return present == null || part == null || part.isLeaderless() ? worker.host() : present;
   }
 
-  /** What it does for its own clients in any role. */
+  /**
+   * Returns the local API that this node offers to its own clients, both as a worker and as a
+   * manager.
+   */
   public WorkerPart worker() {
     return worker;
   }
 
-  /** Where managers are found, as far as this node knows. */
+  /** Returns the manager addresses that this node knows. */
   public List<String> managers() {
     return known.all().stream().map(HostPort::toString).toList();
   }
 
-  /** Takes in what a manager says beside the dispatcher, be it this process's own. */
+  /**
+   * Handles a session message that is not addressed to the agent: manager addresses, trusted roots
+   * or network state. The message may also come from the manager in this process.
+   */
   private void handle(FromManager news) {
     if (news instanceof FromManager.ManagersAre managers) {
       agentLoop.execute(() -> known.set(managers.addresses()));
@@ -598,7 +673,7 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
-  /** What this node asks of the leader. */
+  /** Returns the client through which this node calls the leader. */
   public LeaderCalls calls() {
     return calls;
   }
@@ -616,25 +691,32 @@ public final class MemberNode implements AutoCloseable {
             supervisor.demote();
           }
         });
-    agent.disconnect(); // it comes back under the new certificate, and describes itself anew
+    // The agent reconnects with the new certificate and sends its description again.
+    agent.disconnect();
   }
 
   boolean isClosed() {
     return closed;
   }
 
-  /** Starts a manager that enters the group of the others. */
+  /** Starts a manager that joins an existing Raft group. */
   ManagerPart enter(Group group) {
     return manage(ManagerGroup.enter(settings, own, directory, group));
   }
 
-  /** Ends the manager, and follows the network state as a worker does. */
+  /**
+   * Stops the manager, and switches the data plane to the network state that the leader sends to
+   * workers.
+   */
   void becomeWorker() {
     stopManaging();
     watchLoop.execute(networkState::takeOver);
   }
 
-  /** Ends this node's tasks gracefully, and its agent with them. */
+  /**
+   * Stops this node's tasks gracefully, with a grace period of at most {@code limit}, and then
+   * closes the agent.
+   */
   public void endTasks(Duration limit) {
     Duration most = limit.plus(LAST_STEPS);
     try {
@@ -660,12 +742,13 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Has this node's tasks moved to other nodes, and waits for that.
+   * Asks the leader to move this node's tasks to other nodes, and waits up to {@code limit} for the
+   * tasks to leave.
    *
-   * @throws UnavailableException if no manager that leads is reached
+   * @throws UnavailableException if the leader cannot be reached
    */
   public void drain(Duration limit) {
-    directory.saveDrained(true); // also if the answer is lost
+    directory.saveDrained(true); // Save the flag first, in case the leader's response is lost.
     Drained drained =
         Joining.await(calls.call(NodeProtocol.DRAIN, new DrainRequest(true), LEAVE_LIMIT));
     if (!drained.forItsStop()) {
@@ -676,7 +759,10 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
-  /** Asks for tasks again if this node was drained for its stop, until a manager hears it. */
+  /**
+   * Asks the leader to make this node active again if the node was drained for its last shutdown.
+   * The request is retried until it succeeds.
+   */
   private void endDrain() {
     if (closed || !directory.isDrained()) {
       return;
@@ -693,21 +779,25 @@ public final class MemberNode implements AutoCloseable {
             });
   }
 
-  /** Tells the managers that this node will not come back. */
+  /** Notifies the leader that this node is leaving the swarm permanently. */
   public CompletionStage<?> notifyLeave() {
     return calls.call(NodeProtocol.LEAVE, new LeaveRequest("node has left the swarm"), LEAVE_LIMIT);
   }
 
-  /** Stops tasks and connections, gracefully. */
+  /**
+   * Stops the node's tasks gracefully within the default time limit, and closes its manager and
+   * connections.
+   */
   @Override
   public void close() {
     close(Host.CLOSE_LIMIT);
   }
 
   /**
-   * The same with a say in how long tasks may take to end.
+   * Stops the node's tasks gracefully, and closes its manager and connections. In a swarm with a
+   * failover time, a leader first hands over leadership.
    *
-   * @param limit longest grace period of a task
+   * @param limit the longest grace period that a task gets
    */
   public void close(Duration limit) {
     closed = true;

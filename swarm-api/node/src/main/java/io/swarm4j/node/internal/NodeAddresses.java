@@ -6,22 +6,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listen, advertise and data path addresses of a node. Before {@link AddressSelection} has
- * settled them, a host may be the name of an interface.
+ * The listen, advertise and data path addresses of a node. Until {@link AddressSelection} has
+ * resolved them, a host may be the name of a network interface.
  *
- * @param listen where it listens for other nodes; null for {@link #ANYWHERE}
- * @param advertise where they find it; null to derive it. Port 0 is that of the listener
- * @param dataAddress where they send the traffic of tasks; null for the advertised one
+ * @param listen the address on which the node listens for other nodes, or null for {@link
+ *     #ANYWHERE}
+ * @param advertise the address at which other nodes reach this node, or null to derive it; port 0
+ *     means the listen port
+ * @param dataAddress the address to which other nodes send the traffic of tasks, or null to use the
+ *     advertise address
  */
 public record NodeAddresses(
     @Nullable HostPort listen, @Nullable HostPort advertise, @Nullable String dataAddress) {
-  /** Nothing is named. */
+  /** The value in which no address is specified. */
   static final NodeAddresses NONE = new NodeAddresses(null, null, null);
 
   private static final HostPort ANYWHERE = new HostPort("0.0.0.0", HostPort.DEFAULT_PORT);
   private static final Set<String> ANY = Set.of("0.0.0.0", "::", "*");
 
-  /** The same, but for what is told otherwise. */
+  /**
+   * Returns a copy in which the addresses that {@code options} specifies replace the current
+   * addresses.
+   */
   NodeAddresses with(EntryOptions options) {
     return new NodeAddresses(
         options.listen() == null ? listen : HostPort.parse(options.listen(), listener().port()),
@@ -29,17 +35,17 @@ public record NodeAddresses(
         options.dataAddress() == null ? dataAddress : options.dataAddress());
   }
 
-  /** Where it listens, named or not. */
+  /** Returns the listen address, which is {@code 0.0.0.0:2377} by default. */
   HostPort listener() {
     return listen == null ? ANYWHERE : listen;
   }
 
-  /** Whether it listens on all addresses of its host. */
+  /** Returns whether the node listens on all addresses of its host. */
   public boolean listensAnywhere() {
     return ANY.contains(listener().host());
   }
 
-  /** The host to advertise; null if that is not settled. */
+  /** Returns the host part of the advertise address, or null if no advertise address is set. */
   @Nullable String advertisedHost() {
     return advertise == null ? null : advertise.host();
   }

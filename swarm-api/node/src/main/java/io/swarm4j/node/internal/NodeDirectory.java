@@ -39,11 +39,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a node: its identity, the addresses of its managers, and the folders of its
- * log and runtime. Each file is replaced as a whole, so that a crash leaves the old or the new one.
+ * The data directory of a node. It holds the node's certificate and private key, its addresses, the
+ * addresses of its managers, and the folders of its Raft log and runtime.
  *
- * <p>{@code node.properties} is written last when the node becomes a member: where it is missing,
- * the node is none. Thread-safe.
+ * <p>An instance holds a lock on the directory, so that only one process uses it, and keeps the
+ * unlock key of a locked manager in memory. This class is thread-safe, and its methods block on
+ * file I/O.
+ *
+ * <p>Each file has a checksum and is replaced atomically, so a crash leaves either the old or the
+ * new content. There is no transaction across files. Instead, {@code node.properties} is written
+ * last when the node joins a swarm and deleted first when it leaves. The node is a member exactly
+ * if that file exists.
  */
 public final class NodeDirectory implements AutoCloseable {
   private static final String STATE = "node.properties";
@@ -55,7 +61,7 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String LOG = "raft";
   private static final String RUNTIME = "runtime";
 
-  /** How the sealed form of a node's key is marked. */
+  /** Matches a PEM block that contains the node's private key, encrypted with an unlock key. */
   private static final Pattern SEALED =
       Pattern.compile("-----BEGIN SEALED KEY-----([^-]+)-----END SEALED KEY-----");
 
@@ -64,7 +70,10 @@ public final class NodeDirectory implements AutoCloseable {
   private final Path path;
   private final DirectoryLock lock;
 
-  /** What the node's own key is sealed with; none while managers are not locked. */
+  /**
+   * The unlock keys with which the node's private key is encrypted. The list is empty if autolock
+   * is off, or if the node has not been unlocked yet.
+   */
   private List<UnlockKey> unlockKeys = List.of();
 
   private NodeDirectory(Path path, DirectoryLock lock) {
@@ -73,13 +82,15 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * What a member remembers.
+   * The membership data that a node saves in {@code node.properties}.
    *
-   * @param hostname its name in the swarm
-   * @param address the address of its tasks and published ports; empty if it is the machine's
-   * @param managers where managers were found last
-   * @param raft where other managers find this one's copy of the log; empty on a worker
-   * @param peers where the copies of other managers were found last, by node id
+   * @param hostname the node's name in the swarm
+   * @param address the address that the swarm assigned for the node's tasks and published ports, or
+   *     an empty string if the node uses the address of its machine
+   * @param managers the last known addresses of the managers
+   * @param raft the address at which other managers reach this manager's Raft log, or an empty
+   *     string on a worker
+   * @param peers the last known Raft addresses of the managers, by node id
    */
   public record Memory(
       String hostname,
@@ -93,7 +104,7 @@ public final class NodeDirectory implements AutoCloseable {
       peers = Collections.unmodifiableMap(new TreeMap<>(peers));
     }
 
-    /** Of a node that is no manager. */
+    /** Creates the membership data of a node that is not a manager. */
     public Memory(String hostname, String address, List<String> managers) {
       this(hostname, address, managers, "", Map.of());
     }
@@ -108,10 +119,10 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * Takes a directory for this process alone.
+   * Opens a data directory and locks it for exclusive use by this process.
    *
-   * @param path made if it is not there
-   * @throws StorageException if it cannot be written, or another process has it
+   * @param path the directory, which is created if it does not exist
+   * @throws StorageException if the directory is not writable, or another process has locked it
    */
   public static NodeDirectory open(Path path) {
     try {
@@ -132,42 +143,52 @@ public final class NodeDirectory implements AutoCloseable {
     return path.resolve(LOG);
   }
 
-  /** Where it keeps what its data plane knows. */
+  /** Returns the file in which the node saves the network state of its data plane. */
   Path networkState() {
     return path.resolve(NETWORK);
   }
 
-  /** Whether the node is a manager whose files can only be read with the swarm's unlock key. */
+  /**
+   * Returns whether the node is a manager that still needs the swarm's unlock key to read its
+   * files.
+   */
   public boolean isLocked() {
     return unlockKey() == null && KeyVault.isLocked(log());
   }
 
   /**
-   * Makes the files of a locked manager readable.
+   * Verifies the unlock key and keeps it in memory, which makes the files of a locked manager
+   * readable.
    *
-   * @throws io.swarm4j.store.seal.LockedException if it is another key
+   * @throws io.swarm4j.store.seal.LockedException if the key is wrong
    */
   public synchronized void unlock(UnlockKey key) {
     KeyVault.open(log(), key);
     unlockKeys = List.of(key);
   }
 
-  /** Takes back {@link #unlock}: the manager did not come up, and is as locked as before. */
+  /**
+   * Discards the key that was given to {@link #unlock}. This is called when the manager has failed
+   * to start, so that the node is locked again.
+   */
   public synchronized void relock() {
     unlockKeys = List.of();
   }
 
-  /** What the files of this manager are locked with; null if they are not, or not opened yet. */
+  /**
+   * Returns the unlock key of this manager's files, or null if the files are not locked or have not
+   * been unlocked yet.
+   */
   public synchronized @Nullable UnlockKey unlockKey() {
     return unlockKeys.isEmpty() ? null : unlockKeys.get(0);
   }
 
   /**
-   * Locks this manager's files, or unlocks them for good. A crash leaves them readable with the old
-   * or with the new key.
+   * Encrypts this manager's keys on disk with an unlock key, or removes that encryption. After a
+   * crash, the files can be read with either the old or the new key.
    *
-   * @param key null if no key shall be needed
-   * @return whether anything changed
+   * @param key the new unlock key, or null if no key should be needed
+   * @return whether any file was changed
    */
   public synchronized boolean lock(KeyVault vault, @Nullable UnlockKey key) {
     List<UnlockKey> wanted = key == null ? List.of() : List.of(key);
@@ -193,7 +214,10 @@ public final class NodeDirectory implements AutoCloseable {
     return true;
   }
 
-  /** Under how many unlock keys the node's own key is kept; 0 if it is not encrypted. */
+  /**
+   * Returns the number of encrypted copies of the node's private key on disk, one for each unlock
+   * key. The result is 0 if the key is not encrypted.
+   */
   private int sealedKeys() {
     Path file = path.resolve(CERTIFICATE);
     try {
@@ -204,9 +228,9 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * What the node remembers.
+   * Reads the node's saved membership data.
    *
-   * @return null if it is no member
+   * @return the membership data, or null if the node is not a member of a swarm
    * @throws StorageException if a file is missing or damaged
    */
   public @Nullable Memory memory() {
@@ -237,7 +261,7 @@ public final class NodeDirectory implements AutoCloseable {
             .collect(Collectors.toMap(peer -> peer[0], peer -> peer[1])));
   }
 
-  /** What a member remembers of its addresses; null if nothing. */
+  /** Reads the node's saved addresses, or returns null if none are saved. */
   @Nullable AddressSelection places() {
     Path file = path.resolve(PLACES);
     if (!Files.exists(file)) {
@@ -277,8 +301,12 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * Refuses a manager whose log is lost in part, or lost while no other manager can have a copy.
-   * For a manager that has found no group in its directory.
+   * Checks that a manager which found no Raft group in its directory can safely fetch the log from
+   * other managers.
+   *
+   * @param wasAlone whether this manager was the only manager, so that no other copy of the log
+   *     exists
+   * @throws StorageException if the manager was alone, or if only a part of its log is missing
    */
   public void requireNoLostLog(boolean wasAlone) {
     try (Stream<Path> files = Files.exists(log()) ? Files.list(log()) : Stream.empty()) {
@@ -326,7 +354,7 @@ public final class NodeDirectory implements AutoCloseable {
     return new Seal(KeyRing.of(key), Chance.secure());
   }
 
-  /** The node's credentials. */
+  /** Reads the node's private key, certificate chain and trusted roots from disk. */
   public synchronized NodeCredentials credentials() {
     Path own = path.resolve(CERTIFICATE);
     Path roots = path.resolve(ROOTS);
@@ -385,7 +413,10 @@ public final class NodeDirectory implements AutoCloseable {
             + "\n");
   }
 
-  /** Changes what a member remembers; nothing happens to a node that is none (any more). */
+  /**
+   * Applies {@code change} to the saved membership data. Does nothing if the node is not a member
+   * of a swarm.
+   */
   public synchronized void update(UnaryOperator<Memory> change) {
     if (Files.exists(path.resolve(STATE))) {
       Memory present = Objects.requireNonNull(memory());
@@ -396,7 +427,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Whether this node may have had itself drained before it was stopped. */
+  /** Returns whether this node may have drained itself before its last shutdown. */
   boolean isDrained() {
     return Files.exists(path.resolve(DRAINED));
   }
@@ -414,7 +445,10 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Forgets the log: this node is no longer a manager, and not locked. */
+  /**
+   * Deletes the Raft log of a node that is no longer a manager. If the node was locked, its private
+   * key is saved without encryption first.
+   */
   synchronized void clearLog() {
     try {
       if (unlockKey() != null) {
@@ -428,11 +462,11 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Forgets everything but the runtime's folder. */
+  /** Deletes the node's identity, addresses and log. The folder of the runtime is kept. */
   public synchronized void clear() {
     unlockKeys = List.of();
     try {
-      Files.deleteIfExists(path.resolve(STATE)); // from here on it is no member
+      Files.deleteIfExists(path.resolve(STATE)); // From this point on, the node is not a member.
       Files.deleteIfExists(path.resolve(PLACES));
       Files.deleteIfExists(networkState());
       Files.deleteIfExists(path.resolve(CERTIFICATE));

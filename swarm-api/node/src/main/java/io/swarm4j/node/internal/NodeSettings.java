@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a node, as set on its builder. */
+/** The settings of a node, as configured on its builder. */
 public record NodeSettings(
     Path directory,
     String hostname,
@@ -44,7 +44,10 @@ public record NodeSettings(
     return addresses.dataAddress();
   }
 
-  /** The same for a node that is elsewhere, or begins a swarm with other settings. */
+  /**
+   * Returns a copy with the given addresses, and with the given cluster settings for a swarm that
+   * this node creates.
+   */
   public NodeSettings with(NodeAddresses others, ClusterSpec begun) {
     return new NodeSettings(
         directory,

@@ -33,11 +33,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * A node's local view of itself, its tasks, and their services and networks, in the form of a
- * swarm's state. Called on the agent's loop.
+ * Tracks a node's own tasks, with their services and networks, in the form of a swarm state. This
+ * lets the {@code Swarm} API show the local tasks of a node that has no replica of the real state.
+ * The agent calls this class on the agent's loop.
  */
 final class OwnTasks implements AgentListener, AutoCloseable {
-  /** What a node says that is no member any more. */
+  /** The problem that a node reports after it has been removed from the swarm. */
   static final String REMOVED =
       "this node was removed from the swarm, and stops its tasks; run \"docker swarm leave\" here,"
           + " or empty its data directory, before it joins again";
@@ -49,10 +50,10 @@ final class OwnTasks implements AgentListener, AutoCloseable {
   private Node self;
 
   /**
-   * Of a node that has said nothing yet.
+   * Creates a view that contains only the node itself, in the state {@code UNKNOWN}.
    *
-   * @param address under which its tasks are reached
-   * @param vacated runs once the node has ended its tasks because it was removed
+   * @param address the address at which the node's tasks are reached
+   * @param vacated is called once the node has stopped its tasks after being removed from the swarm
    */
   OwnTasks(NodeId node, String address, Time time, Runnable vacated) {
     this.vacated = vacated;
@@ -114,7 +115,9 @@ final class OwnTasks implements AgentListener, AutoCloseable {
     change(puts, List.of());
   }
 
-  /** The service with all specs that tasks here run. */
+  /**
+   * Returns the local copy of the task's service, extended by the spec version that the task runs.
+   */
   private Service service(Task task, ServiceSpec spec) {
     Service known = state.view().service(task.serviceId());
     if (known == null) {

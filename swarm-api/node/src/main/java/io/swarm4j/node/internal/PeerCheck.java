@@ -23,13 +23,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries the data path of a swarm in user space, for the doctor: connects to the relay of each other
- * machine's nodes, and to its own if there is no other node to try that.
+ * Tests the user-space data path for {@code swarm4j doctor} by connecting to the relay port of
+ * every ready node on another machine. The only node of a swarm connects to its own relay instead.
  */
 record PeerCheck(NodeId self, Supplier<View> states, Time time) {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /** Completes with one diagnosis if a connection fails, else with none. */
+  /**
+   * Tries all connections in parallel. The result is one diagnosis that lists the failed
+   * connections, or an empty list if none failed.
+   */
   CompletionStage<List<Diagnosis>> run() {
     View view = states.get();
     Node own = view.node(self);

@@ -8,17 +8,20 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the addresses that a member remembers up to date with its settings and its host. */
+/**
+ * Updates the saved addresses of a restarting node from its current settings and the current
+ * addresses of its host.
+ */
 public final class Relocation {
   private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
 
   private Relocation() {}
 
   /**
-   * The addresses with which a member starts; they are saved.
+   * Chooses, saves and returns the addresses with which a member of a swarm restarts.
    *
-   * @param configured what its builder was told
-   * @param managers where it was told to look for managers
+   * @param configured the addresses that are set on the node's builder
+   * @param managers the manager addresses that are set on the node's builder
    */
   public static NodeAddresses atStart(
       NodeDirectory directory, NodeAddresses configured, List<String> managers) {
@@ -33,7 +36,8 @@ public final class Relocation {
     AddressSelection now = before.reconfigured(configured).settle(peers);
     int port = before.named().listener().port();
     if (port != 0 && port != now.inUse().listener().port()) {
-      directory.update(known -> known.withRaft("", known.peers())); // the log takes the next port
+      // Discard the saved Raft address, so that the log uses the port after the new listen port.
+      directory.update(known -> known.withRaft("", known.peers()));
     }
     String advertised = before.inUse().advertisedHost();
     if (advertised != null && !advertised.equals(now.inUse().advertisedHost())) {

@@ -21,16 +21,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The facade's access to a worker, which knows its own tasks and cannot change the swarm.
+ * Connects the public {@code Swarm} API to a node that acts without a manager. Reads see only the
+ * node's own tasks and need no connection to the leader, but all writes fail. This record has no
+ * state of its own and can be called from any thread.
  *
- * @param tasks its own ones, with their services and networks
- * @param streams to these tasks
+ * @param tasks the node's own tasks, with their services and networks
+ * @param streams opens log, exec and attach streams to the node's own tasks
  */
 record WorkerBackend(
     FollowedState tasks, NodeStreams streams, Map<NodeId, Runtime> runtimes, PeerCheck peers)
     implements StateAccess, NodeAccess {
 
-  /** Why a worker does not do what it is asked for. */
+  /** Returns the exception, with Docker's wording, for a request that only a manager can serve. */
   public static UnavailableException noManager() {
     return new UnavailableException(
         "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster"
@@ -63,7 +65,10 @@ record WorkerBackend(
     return tasks.view();
   }
 
-  /** After a start a worker hears from a manager which tasks it has. */
+  /**
+   * Returns a completed stage if the worker knows its tasks, and a failed stage otherwise. After a
+   * restart, a worker knows its tasks only once it has reached a manager.
+   */
   @Override
   public CompletionStage<?> caughtUp() {
     boolean knows =

@@ -18,8 +18,9 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local API of a node in any role: its own tasks, and the network attachments of standalone
- * containers. Thread-safe.
+ * The local API of a node, which is available on both workers and managers. It gives access to the
+ * node's own tasks, and attaches standalone containers to swarm networks. This class is
+ * thread-safe.
  */
 public final class WorkerPart implements AutoCloseable {
   private static final Duration ATTACH_LIMIT = Duration.ofSeconds(15);
@@ -33,10 +34,10 @@ public final class WorkerPart implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Does nothing by itself.
+   * Creates the local API without starting any work.
    *
-   * @param facade makes the host of the facade when it is first needed
-   * @param loop for what is tried again
+   * @param facade creates the {@link Host} for the node's own tasks when it is first needed
+   * @param loop schedules the retries of failed calls
    */
   WorkerPart(Supplier<Host> facade, Loop loop, LeaderCalls calls) {
     this.facade = facade;
@@ -44,7 +45,10 @@ public final class WorkerPart implements AutoCloseable {
     this.calls = calls;
   }
 
-  /** What a facade on the node's own tasks stands on. */
+  /**
+   * Returns the {@link Host} that backs a {@code Swarm} API limited to this node's own tasks, and
+   * creates it on first use.
+   */
   synchronized Host host() {
     if (closed) {
       throw new UnavailableException("this node is closed");
@@ -56,20 +60,27 @@ public final class WorkerPart implements AutoCloseable {
   }
 
   /**
-   * Has the swarm hold addresses for a container that this node's engine runs by itself.
+   * Asks the leader to reserve network addresses for a standalone container on this node's engine,
+   * and blocks until the leader responds.
    *
-   * @throws UnavailableException if no manager that leads is reached
+   * @throws UnavailableException if the leader cannot be reached
    */
   public Guests.Place attach(Guests.Guest guest) {
     return Joining.await(calls.call(NodeProtocol.ATTACH, guest, ATTACH_LIMIT));
   }
 
-  /** Tells what the engine has called it, as soon as a manager hears it. */
+  /**
+   * Reports the id and name that the engine has given a standalone container. The call is
+   * asynchronous, and is retried until the leader is reachable.
+   */
   public void identify(Guests.Identity identity) {
     tell(NodeProtocol.IDENTIFY, identity);
   }
 
-  /** Gives its addresses back, as soon as a manager hears it. */
+  /**
+   * Releases the network addresses of a standalone container. The call is asynchronous, and is
+   * retried until the leader is reachable.
+   */
   public void detach(ServiceId service) {
     tell(NodeProtocol.DETACH, new DetachRequest(service));
   }

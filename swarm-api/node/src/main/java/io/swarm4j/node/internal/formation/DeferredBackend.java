@@ -49,9 +49,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facade's access to a manager that may not exist yet. Until it does, the known state is empty,
- * watches are kept for it, and reads and writes wait for it as they would for a leader.
- * Thread-safe.
+ * Connects the public {@code Swarm} API to a manager that may not exist yet. A node with a member
+ * list uses this backend, so that the application gets its {@code Swarm} before the cluster has
+ * formed.
+ *
+ * <p>This class holds the current {@link Host}, the calls that are waiting for a host, and the open
+ * watches. While there is no manager, the known state is empty and new watches are deferred. Reads
+ * and writes wait for the manager as they would wait for a leader, and fail after 20 seconds. The
+ * application therefore needs no start-up logic, but an early call can be slow to fail.
+ *
+ * <p>This class is thread-safe.
  */
 public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAccess {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -64,14 +71,23 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   private volatile @Nullable Host present;
   private boolean ended;
 
-  /** Keeps its timers on {@code loop}; {@code absence} says why there is no manager. */
+  /**
+   * Creates a backend that has no manager yet.
+   *
+   * @param loop runs the timeouts of waiting calls
+   * @param absence creates the exception that explains why there is no manager
+   */
   public DeferredBackend(Loop loop, Waiting waiting, Supplier<UnavailableException> absence) {
     this.loop = loop;
     this.waiting = waiting;
     this.absence = absence;
   }
 
-  /** Stands on {@code host} from now on; with null on none, and watchers start afresh. */
+  /**
+   * Delegates to {@code host} from now on, and resumes the calls that were waiting for a manager. A
+   * null host means that the manager has stopped. Watches of the previous manager are reported as
+   * lost, so that their listeners read the state again.
+   */
   public void use(@Nullable Host host) {
     List<CompletableFuture<Host>> released;
     synchronized (this) {
@@ -85,7 +101,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
     released.forEach(wait -> wait.complete(host));
   }
 
-  /** Fails what waits for a manager, now and later. */
+  /** Fails all current and future calls that wait for a manager. */
   public void end() {
     List<CompletableFuture<Host>> released;
     synchronized (this) {
@@ -215,7 +231,10 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
     return watch;
   }
 
-  /** A watch that begins with the first manager, and is lost with it. */
+  /**
+   * A watch that is opened when a manager becomes available, and is reported as lost when that
+   * manager stops.
+   */
   private abstract class Watch implements ChangeFeed.Listener, AutoCloseable {
     private final Executor executor;
     private final ChangeFeed.Listener listener;

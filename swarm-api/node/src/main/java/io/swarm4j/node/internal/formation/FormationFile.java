@@ -14,15 +14,19 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * How far a member has come in forming its cluster, and with which list. A node that has a state
- * but not this file counts as formed: that state is never given up.
+ * The file in which a member records its progress in forming a cluster, and the member list that it
+ * used. A node that has swarm state but lacks this file counts as formed, so that its state is
+ * never discarded.
  *
  * @param directory the node's data directory
  */
 public record FormationFile(Path directory) {
   public static final String NAME = "cluster.properties";
 
-  /** {@link Phase#ENTERING}, {@link Phase#FORMING} or {@link Phase#FORMED}. */
+  /**
+   * Returns the saved phase, which is {@link Phase#ENTERING}, {@link Phase#FORMING} or {@link
+   * Phase#FORMED}. A missing file means {@code FORMED}.
+   */
   public Phase phase() {
     return switch (read().getProperty("phase", "")) {
       case "ENTERING" -> Phase.ENTERING;
@@ -31,7 +35,7 @@ public record FormationFile(Path directory) {
     };
   }
 
-  /** Whether the node has run with this list before. */
+  /** Returns whether the saved member list is the same as {@code members}. */
   public boolean hasList(MemberList members) {
     return members.toString().equals(read().getProperty("members"));
   }

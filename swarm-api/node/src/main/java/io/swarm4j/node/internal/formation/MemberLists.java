@@ -12,14 +12,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Reads and checks a list of members, and derives a member's defaults from it. */
+/**
+ * Parses and validates the list of managers that form a cluster, and derives a member's default
+ * listen address and name from the list.
+ */
 public final class MemberLists {
   private static final String SIZES =
       "1, or 3 or more members: 2 have no quorum as soon as either is down";
 
   private MemberLists() {}
 
-  /** One member at each address. */
+  /** Validates the addresses, and returns a member list with one member at each address. */
   public static MemberList of(List<String> addresses) {
     List<HostPort> parsed = addresses.stream().map(MemberLists::parse).toList();
     Check check = Check.of("SwarmNode").unique(parsed, HostPort::toString, "members");
@@ -36,7 +39,10 @@ public final class MemberLists {
     return MemberList.of(parsed.stream().map(HostPort::toString).toList());
   }
 
-  /** {@code expected} members at the addresses of a name. */
+  /**
+   * Returns a member list for {@code expected} members at the addresses to which the DNS name
+   * resolves.
+   */
   public static MemberList named(String name, int expected) {
     Check.of("SwarmNode").that(isFit(expected), "members.expected", expected, SIZES).orThrow();
     return MemberList.named(parse(name).toString(), expected);
@@ -58,7 +64,10 @@ public final class MemberLists {
     return parsed;
   }
 
-  /** Where a member listens by default: on the port that all entries have. */
+  /**
+   * Returns the default listen address of a member, which is all interfaces at the port that the
+   * entries share. If the entries have different ports, there is no default and this method throws.
+   */
   public static HostPort listen(MemberList members) {
     List<Integer> ports = ports(members);
     Check.of("SwarmNode")
@@ -72,7 +81,10 @@ public final class MemberLists {
     return new HostPort("0.0.0.0", ports.get(0));
   }
 
-  /** A member's default name: its machine's, with a suffix if members can share a machine. */
+  /**
+   * Returns the default node name of a member. This is the name of the machine, with the member's
+   * port or loopback address appended if several members may share the machine.
+   */
   public static String hostname(MemberList members, String machine, HostPort listen) {
     if (ports(members).size() > 1) {
       return machine + "-" + listen.port();
@@ -85,7 +97,10 @@ public final class MemberLists {
     return members.entries().stream().map(each -> HostPort.parse(each).port()).distinct().toList();
   }
 
-  /** The addresses of all members now; of a name those of IPv4, if it has any. Blocks. */
+  /**
+   * Returns the current addresses of all members. A DNS name is resolved with a blocking lookup,
+   * and its IPv6 addresses are used only if it has no IPv4 address.
+   */
   public static List<String> resolve(MemberList members) {
     if (!members.dns()) {
       return members.entries();

@@ -10,7 +10,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Carries forwarded writes to the leader by the node protocol. */
+/**
+ * Sends a follower's forwarded writes to the leader through the gRPC method {@link
+ * NodeProtocol#WRITE}. This record has no state, is thread-safe and does not block. {@link
+ * LeaderCalls} finds the leader and retries. A write can therefore arrive twice, and the leader
+ * recognizes the repetition by the write's number.
+ */
 public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
   @Override
   public CompletableFuture<LeaderLink.Outcome> send(Write write, Duration limit) {

@@ -27,9 +27,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a follower's task streams (logs, exec, attach) through the leader, multiplexed over one
- * call. A stream does not outlive the leadership under which it was opened; it is not opened again,
- * for a command must not be run twice. Thread-safe.
+ * Forwards a follower's task streams (logs, exec and attach) through the leader, multiplexed over
+ * one gRPC call. A stream ends when the leader changes. It is not reopened, because a command must
+ * not run twice. This class is thread-safe.
  */
 public final class LeaderStreams implements NodeStreams, AutoCloseable {
   private final ManagerClient client;
@@ -38,9 +38,9 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
   private boolean closed;
 
   /**
-   * Connects through {@code client}.
+   * Creates a forwarder that connects through {@code client} when the first stream is opened.
    *
-   * @param leader where the leader is found now; null if that is not known
+   * @param leader returns the current address of the leader, or null if it is unknown
    */
   public LeaderStreams(ManagerClient client, Supplier<@Nullable String> leader) {
     this.client = client;
@@ -103,7 +103,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
     }
   }
 
-  /** One call to one leader. */
+  /** The gRPC call that carries all streams to one leader. */
   private static final class Connection extends ClientCall.Listener<FromStream> {
     private final String address;
     private final ManagedChannel channel;
@@ -144,7 +144,10 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
       }
     }
 
-    /** gRPC keeps what the network does not take yet, which is no more than was granted. */
+    /**
+     * Sends a message without checking whether the call is ready. gRPC buffers the message if
+     * necessary, and the flow-control credit of each stream bounds that buffer.
+     */
     private void send(ToStream message) {
       if (!ended) {
         call.sendMessage(message);

@@ -38,23 +38,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The initial state of a new swarm: its certificate authority and its first manager.
+ * Creates the initial state of a new swarm: its certificate authority and its first manager.
  *
- * @param authority who vouches for its nodes
- * @param credentials those of its first manager
+ * @param authority the certificate authority of the new swarm, with its join token secrets
+ * @param credentials the TLS credentials of the first manager
  */
 public record Bootstrap(NodeSettings settings, Authority authority, NodeCredentials credentials) {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
 
   /**
-   * Makes an authority and the first manager's certificate. Blocks while an external authority is
-   * asked.
+   * Creates the certificate authority and the first manager's certificate. If an external authority
+   * is configured, this method blocks until that authority has signed.
    */
   public static Bootstrap prepare(NodeSettings settings) {
     return prepare(settings, settings.externalAuthority());
   }
 
-  /** A throwaway one, for which no external authority is asked. */
+  /**
+   * Creates a throwaway certificate authority and certificate, without contacting an external
+   * authority.
+   */
   public static Bootstrap trial(NodeSettings settings) {
     return prepare(settings, null);
   }
@@ -84,7 +87,10 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
         new NodeCredentials(pair.getPrivate(), chain, new Trust(List.of(root))));
   }
 
-  /** Writes the swarm's first state; returns what the node is to remember. Blocks. */
+  /**
+   * Waits until the manager is the leader, and then writes the cluster, the ingress network and the
+   * first node to the store. Returns the membership data that the node must save.
+   */
   public Memory writeFirstState(ManagerPart part, Host host, Availability availability) {
     host.join(part.leads());
     NodeIdentity identity = credentials.identity();
@@ -118,7 +124,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     }
   }
 
-  /** The record of the first manager. */
+  /** Creates the {@link Node} object of the first manager. */
   static Node firstNode(NodeId id, NodeSettings settings, String address, ManageRequest api) {
     return AgentAssembly.newNode(
         id,

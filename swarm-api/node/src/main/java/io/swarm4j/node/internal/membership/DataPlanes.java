@@ -12,12 +12,17 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Checks that all nodes of a swarm use the same kind of data plane. */
+/**
+ * Passes a node's addresses to its data plane, and checks that the node uses the same kind of data
+ * plane as the rest of its swarm.
+ */
 public final class DataPlanes {
 
   private DataPlanes() {}
 
-  /** Refuses addresses that the data plane of the node's runtime cannot use. */
+  /**
+   * Checks that the data plane of the node's runtime, if it has one, can use the node's addresses.
+   */
   public static void requireAddress(NodeSettings settings) {
     NodeNetwork own = settings.runtime().network();
     if (own != null) {
@@ -25,7 +30,10 @@ public final class DataPlanes {
     }
   }
 
-  /** Tells a data plane the node's data path; returns the address of the node. Looks names up. */
+  /**
+   * Passes the node's data path address to the data plane, and returns the IP address of the node.
+   * This method may block on a DNS lookup.
+   */
   public static String place(NodeNetwork own, NodeSettings settings) {
     String node =
         own.address().isEmpty()
@@ -51,9 +59,11 @@ public final class DataPlanes {
   }
 
   /**
-   * Refuses to join a swarm with another data plane.
+   * Checks that a joining node uses the same kind of data plane as the swarm, either kernel or user
+   * space.
    *
-   * @param given the address that the swarm gave the node; empty where nodes have their own
+   * @param given the address that the swarm assigned to the node; only a swarm with the user-space
+   *     data plane assigns addresses, so it is empty otherwise
    */
   public static void requireSame(NodeSettings settings, String given) {
     requireNoOther(settings, given);
@@ -64,7 +74,11 @@ public final class DataPlanes {
     }
   }
 
-  /** The same for a member; one that was restored from a backup has yet to learn its address. */
+  /**
+   * Checks that a node with the kernel data plane is not part of a swarm that uses the user-space
+   * data plane. Unlike {@link #requireSame}, this method accepts an empty address, because a member
+   * that was restored from a backup has not learned its address yet.
+   */
   public static void requireNoOther(NodeSettings settings, String given) {
     if (settings.runtime().network() != null && !given.isEmpty()) {
       throw new ConflictException(

@@ -20,19 +20,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The transactions of nodes that leave the swarm, or drain for a stop. */
+/**
+ * The transactions that the leader runs when a node leaves the swarm, or drains itself before a
+ * shutdown.
+ */
 public final class Departures {
   /**
-   * The label of a node that has drained itself. The swarm remembers that, because the node may not
-   * hear the answer to its request.
+   * The label of a node that has drained itself before a shutdown. The swarm stores this fact
+   * because the node may not receive the response to its drain request.
    */
   static final String STOPPED = "swarm4j.drained-until-restart";
 
   private Departures() {}
 
   /**
-   * Has a node's tasks started elsewhere at once, instead of after its missing heartbeats; what was
-   * a manager is none any more. Of a node that was never seen nothing stays.
+   * Marks a leaving node as down and as a worker, so that its tasks are replaced at once instead of
+   * after a heartbeat timeout. A node that has never opened a session is deleted instead.
    */
   public static long markDown(Transaction tx, NodeId id, LeaveRequest request) {
     Node node = tx.node(id);
@@ -49,9 +52,9 @@ public final class Departures {
   }
 
   /**
-   * Has an active node's tasks moved away while it still runs, and gives it tasks again when it is
-   * back. One that an operator has paused or drained stays so, as does one whose tasks no other
-   * node could take.
+   * Drains an active node before its shutdown, or makes the node active again after its restart. A
+   * node that an operator has paused or drained keeps its availability. A node is also not drained
+   * if no other node can be given tasks.
    */
   public static Drained drain(Transaction tx, NodeId id, DrainRequest request) {
     Node node = tx.node(id);
@@ -68,7 +71,11 @@ public final class Departures {
         tx.tasksOn(id).stream().filter(task -> stays(tx, task)).map(Task::id).toList());
   }
 
-  /** Nodes that are down or full count as places to go: they may be free within the drain. */
+  /**
+   * Returns whether a task cannot move to another node, because of its local data or its placement
+   * constraints. Nodes that are down or full count as possible targets, because they may become
+   * available during the drain.
+   */
   private static boolean stays(State state, Task task) {
     Service service = state.service(task.serviceId());
     if (service == null || !task.isDesiredAlive()) {
@@ -92,7 +99,10 @@ public final class Departures {
     return spec.withAvailability(Availability.DRAIN).withLabels(labels);
   }
 
-  /** The spec of a node that is back from its stop. */
+  /**
+   * Returns the spec of a node that has returned from a shutdown. If the node had drained itself,
+   * the drain is undone.
+   */
   static NodeSpec back(NodeSpec spec) {
     Map<String, String> labels = new HashMap<>(spec.labels());
     labels.remove(STOPPED);
