@@ -1,4 +1,6 @@
-/** Which node runs which task, and why. */
+/**
+ * Decides which node runs each task, and explains these decisions.
+ */
 module io.swarm4j.scheduler {
   requires transitive io.swarm4j.core;
   requires org.slf4j;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A group of services whose tasks must be co-located; the first to be scheduled chooses a place
- * that has room for the others, too.
+ * A set of services whose tasks must all run near each other. The first task to be scheduled must
+ * choose a location that also has room for a task of each other service.
  */
 final class AffinityGroup {
   private final ClusterModel model;
@@ -14,14 +14,17 @@ final class AffinityGroup {
   private final List<Presence> partners = new ArrayList<>();
   private final List<TaskGroup> groups = new ArrayList<>();
 
-  /** Without any other service yet. */
+  /** Creates a group that contains only the service being scheduled. */
   AffinityGroup(ClusterModel model, TaskGroup group, Presence own) {
     this.model = model;
     this.group = group;
     this.own = own;
   }
 
-  /** Adds another service, of whose tasks one needs a place like those of {@code newest}. */
+  /**
+   * Adds another service. The requirements of {@code newest} determine how much room one of its
+   * tasks needs.
+   */
   void add(Presence presence, TaskGroup newest) {
     partners.add(presence);
     groups.add(newest);
@@ -32,7 +35,10 @@ final class AffinityGroup {
     partners.forEach(Presence::refresh);
   }
 
-  /** Whether a task may begin here, or join those of the circle that did. */
+  /**
+   * Checks whether a task may be placed on a node. The node must be near the group's existing
+   * tasks, if there are any, and must leave room for the services that have no task yet.
+   */
   boolean isOpen(int slot) {
     boolean isHere = own.around(slot) > 0;
     boolean isAnywhere = !own.isNowhere();

@@ -17,37 +17,56 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left to do: groups with tasks to place, tasks to confirm, tasks to be told why they wait.
+ * Holds the scheduler's pending work: groups of tasks to place, tasks whose preassigned node must
+ * be confirmed, and tasks whose status must explain why they are waiting.
+ *
+ * <p>It also remembers which tasks could not be placed, and queues them again only when a relevant
+ * node or rule changes. Unschedulable tasks thus cost memory, but no time while nothing changes.
+ * This class receives its updates from the {@link ClusterModel}, and is confined to the leader's
+ * loop.
  */
 final class Backlog implements ClusterModel.Listener {
-  /** Groups that may find a node, by priority, in the order in which they are served. */
+  /**
+   * The groups that may be placeable, by priority. Groups of equal priority are processed in FIFO
+   * order.
+   */
   private final TreeMap<Integer, ArrayDeque<WaitingTasks>> queues = new TreeMap<>();
 
-  /** Groups some of whose tasks do not know yet why they wait. */
+  /**
+   * The groups that contain tasks whose status does not show the current reason for waiting yet.
+   */
   final ArrayDeque<WaitingTasks> telling = new ArrayDeque<>();
 
-  /** Tasks that have a node, to be confirmed. */
+  /** The tasks whose preassigned node has yet to be confirmed. */
   final ArrayDeque<TaskId> bound = new ArrayDeque<>();
 
   private final Set<WaitingTasks> assessed = new LinkedHashSet<>();
 
-  /** Those of them for which it matters how much room a node has. */
+  /** The unschedulable groups that may become placeable when any task frees capacity on a node. */
   private final Set<WaitingTasks> needRoom = new LinkedHashSet<>();
 
-  /** The tasks that their node did not take. */
+  /** The tasks that their preassigned node has rejected, by node. */
   private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
 
-  /** Those of them that rules may let in later. */
+  /**
+   * The rejected preassigned tasks that have affinity or topology rules. A change on another node
+   * can make these tasks placeable.
+   */
   private final Map<TaskGroup, Map<TaskId, Held>> held = new LinkedHashMap<>();
 
-  /** What has changed since the last look by rules, so that it need not visit all that wait. */
+  /**
+   * The services whose tasks were placed or stopped since the rules were last rechecked. Only the
+   * groups that these services affect need another check.
+   */
   private final Set<ServiceUsage> moved = new LinkedHashSet<>();
 
   private final Set<TaskGroup> concerned = new LinkedHashSet<>();
   private long nodeChangesSeen;
   private long tickets;
 
-  /** Whether tasks that were refused have returned to {@link #bound} since it was sorted. */
+  /**
+   * Whether previously rejected tasks have been added to {@link #bound} since it was last sorted.
+   */
   private boolean hasBoundAgain;
 
   private int[] eased = new int[16];
@@ -55,7 +74,12 @@ final class Backlog implements ClusterModel.Listener {
   private boolean[] isEased = new boolean[16];
   private @Nullable ClusterModel model;
 
-  /** A task whose node does not take it in a situation that other tasks may change. */
+  /**
+   * A task that its preassigned node has rejected and that has affinity or topology rules.
+   *
+   * @param situation the value of {@link ClusterModel#situationOf} at the time of the rejection
+   * @param ticket a sequence number that preserves the order of the rejections
+   */
   private record Held(TaskId task, long situation, long ticket) {}
 
   void attach(ClusterModel newModel) {
@@ -133,7 +157,10 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
-  /** Lets those that wait look at the nodes that changed for the better. */
+  /**
+   * Evaluates the unschedulable tasks again on the nodes that have changed or gained capacity, and
+   * queues the tasks that may now fit.
+   */
   void recheck() {
     Set<WaitingTasks> lookers = haveNodesChanged() ? assessed : needRoom;
     recheckByRules();
@@ -165,8 +192,8 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Lets those look at all nodes again that have rules towards tasks which came or went; whether
-   * there is more to do now.
+   * Queues the unschedulable tasks again whose affinity or topology rules are affected by recent
+   * changes of tasks or nodes. Returns whether any task was queued.
    */
   boolean recheckByRules() {
     moved.forEach(service -> model().rules.forEachConcerned(service, this::rulesChanged));
@@ -202,7 +229,10 @@ final class Backlog implements ClusterModel.Listener {
     return nodeChangesSeen != model().nodes.natureChanges.end();
   }
 
-  /** Takes out the tasks of a group that were refused in another situation. */
+  /**
+   * Moves the rejected tasks of a group to {@code released} if the group's {@linkplain
+   * ClusterModel#situationOf situation} has changed since their rejection.
+   */
   private void release(TaskGroup group, long situation, List<Held> released) {
     Map<TaskId, Held> tasks = held.get(group);
     if (tasks != null) {
@@ -213,7 +243,10 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
-  /** So many nodes changed that to place the tasks as if they were new asks fewer of them twice. */
+  /**
+   * Discards the cached filter results of a group, and queues it for placement on all nodes. After
+   * a change that affects many nodes, this is cheaper than rechecking each node first.
+   */
   private void startAfresh(WaitingTasks waiting) {
     assessed.remove(waiting);
     needRoom.remove(waiting);
@@ -239,7 +272,10 @@ final class Backlog implements ClusterModel.Listener {
     return !queues.isEmpty();
   }
 
-  /** The group that is to be served next: of those with the highest priority the first. */
+  /**
+   * Returns the group to place next, which is the first group in the queue with the highest
+   * priority.
+   */
   WaitingTasks next() {
     return firstQueue().element();
   }
@@ -248,7 +284,10 @@ final class Backlog implements ClusterModel.Listener {
     return queues.lastEntry().getValue();
   }
 
-  /** Where tasks have waited for room on their nodes, lets the most important come first. */
+  /**
+   * Sorts the preassigned tasks by descending priority if previously rejected tasks have been
+   * queued again, so that freed capacity goes to the most important task.
+   */
   void sortBound(ToIntFunction<TaskId> priority) {
     if (hasBoundAgain) {
       hasBoundAgain = false;
@@ -259,17 +298,23 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
-  /** Whether a group with a higher priority is to be served. */
+  /** Checks whether a group with a higher priority than the given value is queued. */
   boolean hasMoreImportantThan(int priority) {
     return !queues.isEmpty() && queues.lastKey() > priority;
   }
 
-  /** The first group could not be served to its end; others come first now. */
+  /**
+   * Moves the current group to the end of its queue, because the transaction became full before all
+   * its tasks were placed.
+   */
   void postpone() {
     firstQueue().add(firstQueue().remove());
   }
 
-  /** The first group needs no more nodes, or there are none for it. */
+  /**
+   * Removes the current group from its queue after a placement attempt. If some of its tasks could
+   * not be placed, records why each node rejects them.
+   */
   void served() {
     WaitingTasks waiting = firstQueue().remove();
     if (firstQueue().isEmpty()) {
@@ -297,12 +342,18 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
-  /** All tasks of the first group in {@link #telling} were told. */
+  /**
+   * Removes the first group from {@link #telling}, after the status of all its tasks has been
+   * updated.
+   */
   void told() {
     telling.remove().isTelling = false;
   }
 
-  /** A task's node does not take it now. */
+  /**
+   * Records that a task's preassigned node has rejected it, so that the task is retried after a
+   * relevant change.
+   */
   void refused(Task task, NodeId node, TaskGroup group) {
     if (group.rules != null) {
       held.computeIfAbsent(group, any -> new LinkedHashMap<>())

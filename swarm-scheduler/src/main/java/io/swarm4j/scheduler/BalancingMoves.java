@@ -26,14 +26,15 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Finds tasks that would run elsewhere if they were placed now, so that a service is spread more
- * evenly, or a node has clearly fewer tasks than another.
+ * Finds the task moves that would spread a service more evenly, or even out a clear difference
+ * between the task counts of two nodes. A task is a candidate if the scheduler would now place it
+ * on another node.
  *
- * <p>Tasks stay that keep data in a volume of their node, and those of services whose roll-out is
- * under way.
+ * <p>Tasks with data in a node-local volume are never moved, and neither are tasks of a service
+ * that is being rolled out.
  */
 public final class BalancingMoves {
-  /** Nodes count as equally full if they differ by no more than this share. */
+  /** The minimum relative difference between the task counts of two nodes that justifies a move. */
   private static final double MINIMUM_GAIN = 0.1;
 
   private final ClusterModel model;
@@ -41,7 +42,7 @@ public final class BalancingMoves {
   private final Instant now;
   private final List<Move> moves = new ArrayList<>();
 
-  /** A task that would better run on another node. */
+  /** A proposed move of a task from one node to another. */
   public record Move(TaskId task, NodeId from, NodeId to) {}
 
   private BalancingMoves(ClusterModel model, State state, Instant now) {
@@ -51,9 +52,10 @@ public final class BalancingMoves {
   }
 
   /**
-   * The moves that even out a swarm; none if it is even already, or spreads no tasks.
+   * Computes the moves that would balance the tasks of a swarm. The list is empty if the swarm is
+   * already balanced, or if the strategy is not {@link Strategy#SPREAD}.
    *
-   * @param settled tasks that are not to move
+   * @param settled the tasks that must not be moved
    */
   public static List<Move> find(
       State state, PlacementOptions options, Set<TaskId> settled, Instant now) {
@@ -70,7 +72,10 @@ public final class BalancingMoves {
     return balance.moves;
   }
 
-  /** Whether a roll-out decides where the tasks of a service go. */
+  /**
+   * Checks whether a service has an update or rollback in progress, or a held release. The tasks of
+   * such a service are not rebalanced.
+   */
   public static boolean isRollingOut(Service service) {
     UpdateStatus status = service.updateStatus();
     return status != null
@@ -87,7 +92,10 @@ public final class BalancingMoves {
         && service.spec().task().container().mounts().stream().noneMatch(Mount::isLocalData);
   }
 
-  /** Whether a task may be missing while it moves, or none has to. */
+  /**
+   * Checks whether a service can move a task without violating its policies. This requires that it
+   * starts new tasks first, or allows a task to be missing.
+   */
   private static boolean mayMove(ServiceSpec spec, int replicas) {
     return spec.effectiveUpdate().order() == UpdateOrder.START_FIRST
         || MovePolicy.orDefault(spec.labels()).maxMissing().of(replicas) > 0;
@@ -125,7 +133,10 @@ public final class BalancingMoves {
     }
   }
 
-  /** Neither about to be replaced, nor standing in for a task whose node may be back. */
+  /**
+   * Checks whether a task is the only active task of its slot. A task that is being replaced, or
+   * that stands in for an unreachable task, is not.
+   */
   private boolean isAloneInItsSlot(Task task) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()
             .filter(Task::isDesiredAlive)
@@ -133,7 +144,10 @@ public final class BalancingMoves {
         == 1;
   }
 
-  /** Looks where a task would be placed now; whether it is better off there. */
+  /**
+   * Simulates placing a task again, and records a move if the chosen node is better than the
+   * current node. Returns whether a move was recorded.
+   */
   private boolean move(ServiceId service, Task task, int from) {
     TaskGroup group = model.groupOf(task, state);
     if (group == null) {
@@ -152,13 +166,16 @@ public final class BalancingMoves {
     return true;
   }
 
-  /** Compares nodes for a task that was taken off one and counts on the other already. */
+  /**
+   * Checks whether moving a task improves the balance. The model must already count the task on
+   * {@code to} instead of {@code from}.
+   */
   private boolean isBetter(TaskGroup group, ServiceId service, int from, int to) {
     List<int[]> branches = new ArrayList<>();
     for (SpreadPreference preference : group.preferences) {
       int[] values = model.topology(preference).values();
       if (values[from] != values[to]) {
-        // the other branch counts the task already
+        // Subtract one, because the target's count already includes the task.
         return inBranch(group, branches, values, from) > inBranch(group, branches, values, to) - 1;
       }
       branches.add(values);
@@ -173,7 +190,10 @@ public final class BalancingMoves {
     return tasksHere - tasksThere > Math.max(0, MINIMUM_GAIN * tasksHere);
   }
 
-  /** Tasks of the service on nodes that have the same values as one. */
+  /**
+   * Returns the number of the service's tasks on the nodes that share the values of {@code node}
+   * for this spread preference and all outer preferences.
+   */
   private static int inBranch(TaskGroup group, List<int[]> outer, int[] values, int node) {
     IntCounts counts = group.service.counts;
     int found = 0;

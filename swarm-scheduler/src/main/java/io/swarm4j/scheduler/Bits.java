@@ -1,6 +1,6 @@
 package io.swarm4j.scheduler;
 
-/** Sets of small numbers, one bit each. */
+/** Operations on bit sets that are stored as {@code long} arrays. */
 final class Bits {
   private Bits() {}
 

@@ -10,15 +10,17 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All filters in the order in which they are asked, each known by a number.
+ * Evaluates the built-in and custom placement filters, and identifies each filter by a check
+ * number.
  *
- * <p>The built-in ones come first, in Docker's order, then two numbers for each filter of a user
- * (it refused, or it failed), then one for each scorer, which can only fail.
+ * <p>The built-in filters have the lowest numbers, in Docker's order. Each custom filter has two
+ * numbers, one for a rejection and one for an exception. Each scorer then has one number, for its
+ * failure.
  */
 final class Checks {
   static final int PASS = -1;
 
-  /** There is no node in the slot. */
+  /** The check result for a slot of the {@link NodeTable} that holds no node. */
   static final int ABSENT = -2;
 
   static final int READY = 0;
@@ -64,12 +66,15 @@ final class Checks {
     this.firstScorer = EXTENSIONS + 2 * extensions.filters.size();
   }
 
-  /** How many numbers there are. */
+  /** Returns the total number of check numbers. */
   int count() {
     return firstScorer + extensions.scorers.size();
   }
 
-  /** Whether the node is what tasks of the group need, whatever runs on it. */
+  /**
+   * Checks whether a node meets the group's requirements that do not depend on other tasks, such as
+   * constraints, platform, plugins and image.
+   */
   boolean suits(TaskGroup group, int slot) {
     Needs needs = group.needs;
     Node node = Objects.requireNonNull(nodes.nodeIn(slot));
@@ -80,7 +85,7 @@ final class Checks {
     return nodes.images.accepts(group.needs, node);
   }
 
-  /** Whether there is room for one more task of the group on the node. */
+  /** Checks whether a node has the capacity for one more task of the group. */
   boolean hasRoom(TaskGroup group, int slot) {
     return hasResources(group, slot) && (group.simple || hasSpecialRoom(group, slot));
   }
@@ -115,14 +120,15 @@ final class Checks {
     return true;
   }
 
-  /** The weighted sum of all scorers, NaN if one failed. */
+  /** Returns the weighted sum of all scores of a node, or NaN if a scorer failed. */
   double score(TaskGroup group, int slot) {
     return extensions.scorers.isEmpty() ? 0 : extensions.score(group, view.of(group, slot));
   }
 
   /**
-   * The first filter that refuses the node, {@link #PASS} or {@link #ABSENT}. The group's rules are
-   * those that {@link ClusterModel#rulesFor} looked up last.
+   * Returns the number of the first filter that rejects a node, {@link #PASS} if all filters accept
+   * it, or {@link #ABSENT} if the node does not exist. Call {@link ClusterModel#rulesFor} first,
+   * because this method uses the group's cached rules.
    */
   int firstRefusal(TaskGroup group, int slot) {
     Node node = nodes.nodeIn(slot);
@@ -169,12 +175,15 @@ final class Checks {
     return group.rules == null ? null : group.rules.firstBroken(slot);
   }
 
-  /** Whether users' filters or scorers have a say. */
+  /** Checks whether any custom filter or scorer applies to the group. */
   boolean isExtended(TaskGroup group) {
     return !group.filters.isEmpty() || !extensions.scorers.isEmpty();
   }
 
-  /** Names the numbers under which users' filters and scorers refuse a node. */
+  /**
+   * Runs the custom filters and scorers on a node, and passes the check number of each rejection or
+   * failure to {@code refusal}.
+   */
   void askExtensions(TaskGroup group, int slot, Node node, IntConsumer refusal) {
     for (int number : group.filters.numbers()) {
       Extensions.Answer answer = extensions.accepts(number, group, node);
@@ -191,7 +200,7 @@ final class Checks {
     }
   }
 
-  /** Short name of a filter. */
+  /** Returns the short name of the filter or scorer with the given check number. */
   String name(int check) {
     if (check < EXTENSIONS) {
       return NAMES[check];
@@ -201,7 +210,10 @@ final class Checks {
         : extensions.scorers.get(check - firstScorer).scorer().name();
   }
 
-  /** Text of a filter that refused so many nodes; the built-in ones are Docker's. */
+  /**
+   * Returns the message for a filter that has rejected {@code count} nodes. Filters that Docker
+   * also has use Docker's exact text.
+   */
   String explain(int check, int count) {
     return switch (check) {
       case READY -> Texts.nodes(count) + " not available for new tasks";
@@ -231,14 +243,20 @@ final class Checks {
     return extensions.explain(filter, count);
   }
 
-  /** A single node's refusal as a summary; a node that is gone counts as not available. */
+  /**
+   * Returns the reason for a task whose only candidate node was rejected by the given check. A node
+   * that no longer exists is reported as not available.
+   */
   Reason.NoSuitableNode refusalOf(int check) {
     Refusals refusals = new Refusals(this);
     refusals.count(check == ABSENT ? READY : check, 1);
     return refusals.reason();
   }
 
-  /** The place of a node that no filter refuses among those that a task may get. */
+  /**
+   * Returns the verdict for a node that passes all filters, with the values by which the node is
+   * ranked.
+   */
   Verdict.Suits suits(TaskGroup group, int slot, Node node) {
     return new Verdict.Suits(
         node,
@@ -248,7 +266,10 @@ final class Checks {
         nodes.tasks[slot]);
   }
 
-  /** What a user's filter or scorer said last when it refused a node. */
+  /**
+   * Returns the message for a node that a custom filter or scorer has rejected. After an exception,
+   * the message includes the latest exception.
+   */
   String extensionText(int check) {
     boolean failed = check >= firstScorer || (check - EXTENSIONS) % 2 != 0;
     return failed

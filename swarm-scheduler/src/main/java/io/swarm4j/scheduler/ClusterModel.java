@@ -25,10 +25,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the scheduler knows of the swarm: an account of nodes and tasks that follows the store
- * change by change.
+ * The scheduler's in-memory model of the swarm. It tracks the free resources of each node and the
+ * tasks of each service, and is updated incrementally from the changes of the store.
  *
- * <p>Accounting is idempotent: what was seen, or done, before is not counted twice.
+ * <p>Updates are idempotent, so a placement that the scheduler has already recorded is not counted
+ * again when it arrives as a change. The model makes each placement cheap, but duplicates part of
+ * the state, and a new leader must build it from all nodes and tasks. Nodes are identified by their
+ * slot in the {@link NodeTable}.
+ *
+ * <p>This class is not thread-safe. The scheduler's instance is confined to the leader's loop.
  */
 final class ClusterModel {
   private static final Comparator<Task> OLDEST_FIRST =
@@ -52,28 +57,37 @@ final class ClusterModel {
   private final TaskIndex index = new TaskIndex();
   private List<GenericResource> chosen = List.of();
 
-  /** Who wants to know what changes mean. */
+  /** Receives the model's changes that can create scheduling work. */
   interface Listener {
 
-    /** For those who do not. */
+    /** A listener that ignores all events. */
     Listener NONE = new Listener() {};
 
-    /** A task waits for a node. */
+    /** Called when a task starts to wait for a node. */
     default void waits(TaskGroup group, TaskId task) {}
 
-    /** A task no longer waits for a node, and did not get one here. */
+    /**
+     * Called when a task of the group stops waiting for a node, other than by being placed through
+     * this model.
+     */
     default void left(TaskGroup group) {}
 
-    /** A task waits for its node to be confirmed. */
+    /** Called when a task has a preassigned node that must be confirmed. */
     default void bound(Task task) {}
 
-    /** A node may take tasks now that it did not take before. */
+    /**
+     * Called when a node has changed or gained capacity, so that it may accept tasks that it
+     * rejected before.
+     */
     default void eased(int slot) {}
 
-    /** A task of a service was placed or is no longer wanted, in a swarm with rules. */
+    /**
+     * Called when a task of a service is placed or ordered to stop. This is called only if the
+     * swarm has affinity, topology or preference rules.
+     */
     default void moved(ServiceUsage service) {}
 
-    /** A group has other rules now. */
+    /** Called when the placement rules that apply to a group have changed. */
     default void rulesChanged(TaskGroup group) {}
   }
 
@@ -90,7 +104,7 @@ final class ClusterModel {
     this.levelFill = new LevelFill(this);
   }
 
-  /** Accounts for all that is in {@code state}; for an empty model. */
+  /** Loads all nodes and tasks of {@code state}. The model must be empty. */
   void load(State state) {
     for (Node node : state.nodes()) {
       nodes.put(node);
@@ -126,7 +140,10 @@ final class ClusterModel {
     failed.forEach(task -> loadFailure(task, state));
   }
 
-  /** The order in which tasks came is not known any more: by age, then by service and slot. */
+  /**
+   * Adds the unscheduled tasks of a loaded state. Their original order of arrival is unknown, so
+   * they are ordered by age, and then by service and slot.
+   */
   private void loadWaiting(Map<TaskGroup, List<Task>> waiting, State state) {
     waiting.values().forEach(tasks -> tasks.sort(OLDEST_FIRST));
     List<List<Task>> groups = new ArrayList<>(waiting.values());
@@ -145,7 +162,7 @@ final class ClusterModel {
     }
   }
 
-  /** Follows one change. */
+  /** Updates the model for one change of a task, node or service. */
   void apply(Change change, State state) {
     StoreObject latest = change.latest();
     if (latest instanceof Task) {
@@ -181,7 +198,7 @@ final class ClusterModel {
   private void taskChanged(@Nullable Task before, @Nullable Task after, State state) {
     int now = after == null ? SchedulingState.NONE : SchedulingState.of(after);
     if (before != null && SchedulingState.of(before) == now) {
-      return; // most changes: a task that runs, or comes closer to it
+      return; // This is the common case, in which an assigned task only makes progress.
     }
     Task task = after != null ? after : before;
     if (task == null) {
@@ -190,11 +207,11 @@ final class ClusterModel {
     int code = index.get(task.id());
     int had = SchedulingState.kind(code);
     if (now == had || (now != SchedulingState.NONE && now < had)) {
-      return; // seen before
+      return; // The model already reflects this change.
     }
     TaskGroup group = groupOf(task, state);
     if (group == null) {
-      return; // its service is gone already, and so it will be
+      return; // The task's service is already deleted, and the task will be too.
     }
     int slot = SchedulingState.slot(code);
     if (had == SchedulingState.NONE) {
@@ -252,7 +269,8 @@ final class ClusterModel {
   }
 
   /**
-   * Nodes for further tasks of a group, best first; use one fill to its end before the next begins.
+   * Returns a selector that chooses nodes for the tasks of a group, best node first. Selectors
+   * share state, so only the most recently returned selector may be used.
    */
   NodeSelector fill(TaskGroup group, Instant now) {
     expireFailures(group, now);
@@ -265,7 +283,10 @@ final class ClusterModel {
         : new RankedFill(this, group, strategy).begin();
   }
 
-  /** The same where only the first {@code count} of {@code slots} can take any. */
+  /**
+   * Returns a selector that chooses nodes for the tasks of a group among the first {@code count}
+   * entries of {@code slots}.
+   */
   NodeSelector fill(TaskGroup group, int[] slots, int count, Instant now) {
     expireFailures(group, now);
     return inLevels && group.preferences.isEmpty()
@@ -287,7 +308,10 @@ final class ClusterModel {
     return topologies.computeIfAbsent(attribute, any -> new Topology(nodes, attribute));
   }
 
-  /** The rules for the tasks of a group as they stand now; null without any. */
+  /**
+   * Returns the up-to-date affinity, topology and preference rules of a group, or null if none
+   * apply. The result is also cached in the group.
+   */
   @Nullable Rules rulesFor(TaskGroup group) {
     if (rules.isEmpty()) {
       group.rules = null;
@@ -304,7 +328,10 @@ final class ClusterModel {
     return group.rules;
   }
 
-  /** A number that changes when tasks, nodes or rules do that have a say in where a group goes. */
+  /**
+   * Returns a fingerprint that changes whenever a task, node or rule changes that can affect the
+   * group's placement rules. Returns 0 for a group without rules.
+   */
   long situationOf(TaskGroup group) {
     Rules ofGroup = group.rules;
     return ofGroup == null
@@ -312,23 +339,29 @@ final class ClusterModel {
         : (group.rulesEdition << EDITION_SHIFT) + ofGroup.moves() + nodes.natureChanges.end();
   }
 
-  /** Accounts for one more task of the group on a node, whichever it will be. */
+  /**
+   * Reserves room on a node for one more task of the group. Call {@link #settle} or {@link #giveUp}
+   * next.
+   */
   void take(TaskGroup group, int slot) {
     chosen = nodes.chooseGeneric(slot, group.generic);
     nodes.hold(slot, group, chosen);
     countUp(group, slot);
   }
 
-  /** Takes {@link #take} back, for a task that was never settled. */
+  /**
+   * Undoes the last {@link #take}, which must not have been assigned to a task with {@link
+   * #settle}.
+   */
   void giveUp(TaskGroup group, int slot) {
     nodes.release(slot, group, chosen);
     countDown(group, slot);
   }
 
   /**
-   * Says which task it was that a node was taken for last.
+   * Assigns the reservation of the last {@link #take} to a task.
    *
-   * @return the generic resources that it gets
+   * @return the generic resources that the task receives
    */
   List<GenericResource> settle(TaskGroup group, int slot, TaskId task) {
     if (SchedulingState.kind(index.get(task)) == SchedulingState.NONE) {
@@ -338,7 +371,10 @@ final class ClusterModel {
     return chosen;
   }
 
-  /** Leaves out of the account what a task holds that is to end before another one starts. */
+  /**
+   * Temporarily removes a placed task from the resources and counts of its node, to evaluate a
+   * placement as if the task had stopped.
+   */
   void setAside(Task task, State state) {
     int slot = activeOn(task.id());
     TaskGroup group = slot < 0 ? null : groupOf(task, state);
@@ -349,35 +385,42 @@ final class ClusterModel {
     }
   }
 
-  /** Takes {@link #setAside} back. */
+  /** Undoes {@link #setAside}. */
   void putBack(Task task, State state) {
     int slot = activeOn(task.id());
     TaskGroup group = slot < 0 ? null : groupOf(task, state);
     if (group != null) {
       nodes.hold(slot, group, task.assigned());
       nodes.countUp(slot);
-      group.service.countUp(slot); // no move: a task that waits for one need not look again
+      // Listeners are not notified, because the task never actually moved.
+      group.service.countUp(slot);
     }
   }
 
-  /** The slot of the node on which a task is that is wanted; -1 if there is none. */
+  /**
+   * Returns the {@link NodeTable} slot of a task's node, or -1 if the task is not placed or has
+   * been ordered to stop.
+   */
   int activeOn(TaskId task) {
     int code = index.get(task);
     return SchedulingState.kind(code) == SchedulingState.ACTIVE ? SchedulingState.slot(code) : -1;
   }
 
-  /** Whether a task still waits for a node, as far as is known. */
+  /** Checks whether the model lists a task as waiting for a node. */
   boolean isWaiting(TaskId task) {
     return SchedulingState.kind(index.get(task)) == SchedulingState.WAITING;
   }
 
-  /** Wanted tasks of a service on a node. */
+  /** Returns the number of a service's tasks on a node that have not been ordered to stop. */
   int tasksOf(ServiceId service, int slot) {
     ServiceUsage usage = services.get(service);
     return usage == null ? 0 : usage.counts.get(slot);
   }
 
-  /** The group of a task; null if its spec is no longer kept. */
+  /**
+   * Returns the group of a task, and creates the group if necessary. Returns null if the task's
+   * service or spec version no longer exists.
+   */
   @Nullable TaskGroup groupOf(Task task, State state) {
     ServiceUsage usage = services.get(task.serviceId());
     if (usage != null) {
@@ -408,7 +451,7 @@ final class ClusterModel {
     usage.groups.add(group);
     rules.add(group);
     for (TaskGroup other : others) {
-      if (other.users == 0) { // kept for failures of a spec that no task runs any more
+      if (other.users == 0) { // This group has no tasks, and was kept only for its failure history.
         other.failures = null;
         dropIfUnused(other);
       }
@@ -428,7 +471,11 @@ final class ClusterModel {
     }
   }
 
-  /** The failures of an older spec no longer matter, and its rules must end with its last task. */
+  /**
+   * Checks whether a group has the newest spec version of its service. Only that group is kept
+   * without tasks, because failures of an older spec are irrelevant and its rules must stop
+   * applying with its last task.
+   */
   private static boolean isNewest(TaskGroup group) {
     return group.service.groups.stream().noneMatch(other -> other.version > group.version);
   }
@@ -468,7 +515,10 @@ final class ClusterModel {
     return Objects.requireNonNull(task.nodeId());
   }
 
-  /** The sets of nodes, each for all groups that need the same. */
+  /**
+   * Caches node sets with reference counts, so that groups with the same requirements share one
+   * set.
+   */
   private final class GroupSets implements TaskGroup.Sets {
     private final Map<Needs, NodeSet.Shared> natures = new HashMap<>();
     private final Map<Reservation, NodeSet.Shared> rooms = new HashMap<>();

@@ -3,16 +3,19 @@ package io.swarm4j.scheduler;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 
-/** Tells which cluster volumes a node can mount. */
+/**
+ * Tells the scheduler which cluster volumes a node can mount. Register an implementation with
+ * {@link PlacementOptions.Builder#volumes}.
+ */
 @FunctionalInterface
 public interface ClusterVolumes {
 
-  /** There are none. */
+  /** The default, with which no node can mount any cluster volume. */
   ClusterVolumes NONE = (mount, node) -> false;
 
   /**
-   * Whether {@code node} can mount the volume that {@code mount} names. The answer must follow from
-   * the arguments alone.
+   * Checks whether {@code node} can mount the cluster volume that {@code mount} refers to. The
+   * result must depend only on the arguments.
    */
   boolean isAvailable(Mount mount, Node node);
 }

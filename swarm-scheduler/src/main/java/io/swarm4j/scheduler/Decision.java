@@ -6,16 +6,16 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import java.util.List;
 
-/** What the {@link PlacementEngine} decided for one task. */
+/** The result of {@link PlacementEngine#place} for one task. */
 public sealed interface Decision {
 
-  /** The task as it was handed in. */
+  /** Returns the task as it was passed to the placement engine. */
   Task task();
 
   /**
-   * The task goes to a node.
+   * The decision to run a task on a node.
    *
-   * @param assigned the generic resources that it gets there
+   * @param assigned the generic resources that the task receives on that node
    */
   record Placed(Task task, NodeId node, List<GenericResource> assigned) implements Decision {
     public Placed {
@@ -24,10 +24,10 @@ public sealed interface Decision {
   }
 
   /**
-   * No node takes the task.
+   * The result for a task that no node accepts.
    *
-   * @param text summary for users, as in Docker
-   * @param reason the summary as data
+   * @param text a summary for users, in the same format as Docker's
+   * @param reason the same summary in structured form
    */
   record Refused(Task task, String text, Reason.NoSuitableNode reason) implements Decision {}
 }

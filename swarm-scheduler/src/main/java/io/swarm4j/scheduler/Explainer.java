@@ -9,14 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Asks all filters about all nodes, as if a task were to be placed now. */
+/**
+ * Builds an {@link Explanation} by running all filters on all nodes, as if the task were being
+ * placed now.
+ */
 final class Explainer {
   private final ClusterModel model;
   private final TaskGroup group;
   private final Findings findings;
   private final List<Verdict> verdicts = new ArrayList<>();
 
-  /** Each once that some node is refused for. */
+  /** The distinct combinations of findings for which at least one node was rejected. */
   private final List<Objections> objections = new ArrayList<>();
 
   private boolean placeable;
@@ -39,7 +42,7 @@ final class Explainer {
     }
     Explanation explanation = explainer.explanation(task, bound == null);
     if (SchedulingState.of(task) == SchedulingState.NONE) {
-      model.dropIfUnused(group); // the rules of a task that has ended must not bind others
+      model.dropIfUnused(group); // The rules of a terminated task must not affect other tasks.
     }
     return explanation;
   }

@@ -7,18 +7,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a task is where it is: whether it can be placed now, node by node, and what the swarm does
- * about it.
+ * Explains whether each node could run a task now, and what the swarm is doing about the task. See
+ * {@code docs/observing.md} in the manual.
  *
- * @param task the task
- * @param verdicts one for each node, in the order of node ids; for a task that is bound to a node,
- *     of that node only
- * @param summary the text that the task carries if no node suits; empty if one does
- * @param reason the summary as data, without entries if a node suits
- * @param remedies at most three changes that would each give the task a place, the smallest first;
- *     none if a node suits
- * @param account what the task should be, what it is, and what the swarm does about the difference;
- *     null from a scheduler that is asked by itself
+ * @param task the id of the task
+ * @param verdicts one verdict for each node, ordered by node id; only the verdict of that node if
+ *     the task is bound to a node
+ * @param summary the message that the task's status shows if no node is suitable, or an empty
+ *     string if a node is suitable
+ * @param reason the summary in structured form, which has no entries if a node is suitable
+ * @param remedies up to three changes that would each make the task placeable, smallest change
+ *     first; empty if a node is suitable
+ * @param account the task's desired state, its actual state, and what the swarm is doing about the
+ *     difference; null if the explanation comes directly from a {@link Scheduler} or {@link
+ *     PlacementEngine}
  */
 public record Explanation(
     TaskId task,
@@ -28,7 +30,7 @@ public record Explanation(
     List<Remedy> remedies,
     @Nullable Account account) {
 
-  /** About the placement only. */
+  /** Creates an explanation that covers only placement, and has no {@link #account}. */
   public Explanation(
       TaskId task,
       List<Verdict> verdicts,
@@ -38,7 +40,7 @@ public record Explanation(
     this(task, verdicts, summary, reason, remedies, null);
   }
 
-  /** Without remedies. */
+  /** Creates an explanation that has no remedies and no {@link #account}. */
   public Explanation(
       TaskId task, List<Verdict> verdicts, String summary, Reason.NoSuitableNode reason) {
     this(task, verdicts, summary, reason, List.of(), null);
@@ -49,17 +51,17 @@ public record Explanation(
     remedies = List.copyOf(remedies);
   }
 
-  /** Whether some node suits. */
+  /** Returns whether at least one node can run the task. */
   public boolean isPlaceable() {
     return verdicts.stream().anyMatch(Verdict.Suits.class::isInstance);
   }
 
-  /** The same with what else there is to say of the task. */
+  /** Returns a copy of this explanation with the given account of the task's state. */
   public Explanation withAccount(Account whole) {
     return new Explanation(task, verdicts, summary, reason, remedies, whole);
   }
 
-  /** A sentence for users. */
+  /** Returns the explanation as a short text for users. */
   @Override
   public String toString() {
     return account != null ? account.toString() : isPlaceable() ? "a node can take it" : summary;

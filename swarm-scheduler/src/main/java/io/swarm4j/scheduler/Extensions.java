@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users' filters and scorers, with a fence around each: one that throws refuses the node and is
- * logged once.
+ * Calls the custom filters and scorers, and contains their failures. If a filter or scorer throws
+ * an exception, the node is rejected, and only the first exception of that filter or scorer is
+ * logged.
  */
 final class Extensions {
   private static final Logger LOG = LoggerFactory.getLogger(Extensions.class);
@@ -28,7 +29,7 @@ final class Extensions {
     this.scorers = options.scorers();
   }
 
-  /** What a filter says of a node. */
+  /** The result of a custom filter for one node. */
   enum Answer {
     YES,
     NO,
@@ -36,10 +37,11 @@ final class Extensions {
   }
 
   /**
-   * The filters that apply to a spec.
+   * The custom filters that apply to a spec.
    *
-   * @param numbers of the filters that apply
-   * @param broken those among them that could not even say whether they do
+   * @param numbers the indexes of the filters that apply
+   * @param broken the indexes of the filters whose {@code appliesTo} threw an exception; these
+   *     filters reject every node
    */
   record Choice(List<Integer> numbers, Set<Integer> broken) {
     boolean isEmpty() {
@@ -64,7 +66,10 @@ final class Extensions {
     return new Choice(numbers, broken);
   }
 
-  /** Whether all filters that apply accept what the node is. */
+  /**
+   * Checks whether {@link Filter#accepts} returns true for every custom filter that applies to the
+   * group.
+   */
   boolean accept(TaskGroup group, Node node) {
     for (int number : group.filters.numbers()) {
       if (accepts(number, group, node) != Answer.YES) {
@@ -87,7 +92,10 @@ final class Extensions {
     }
   }
 
-  /** Whether all filters that apply find room on the node. */
+  /**
+   * Checks whether {@link Filter#hasRoom} returns true for every custom filter that applies to the
+   * group.
+   */
   boolean findRoom(TaskGroup group, NodeUsage usage) {
     for (int number : group.filters.numbers()) {
       if (hasRoom(number, group, usage) != Answer.YES) {
@@ -107,7 +115,7 @@ final class Extensions {
     }
   }
 
-  /** The weighted sum of all scorers, NaN if one of them failed. */
+  /** Returns the weighted sum of all scores of a node, or NaN if a scorer failed. */
   double score(TaskGroup group, NodeUsage usage) {
     double sum = 0;
     for (WeightedScorer weighted : scorers) {
@@ -116,7 +124,7 @@ final class Extensions {
     return sum;
   }
 
-  /** The number of the first scorer that fails, -1 if none does. */
+  /** Returns the index of the first scorer that fails for a node, or -1 if none fails. */
   int failingScorer(TaskGroup group, NodeUsage usage) {
     for (int number = 0; number < scorers.size(); number++) {
       if (Double.isNaN(score(scorers.get(number), group, usage))) {
@@ -135,7 +143,10 @@ final class Extensions {
     }
   }
 
-  /** A filter's text for so many refused nodes. */
+  /**
+   * Returns a filter's message for {@code count} rejected nodes, or a default message if the filter
+   * throws an exception.
+   */
   String explain(Filter filter, int count) {
     try {
       return filter.explain(count);
@@ -145,7 +156,10 @@ final class Extensions {
     }
   }
 
-  /** How a filter or scorer failed the last time, empty if it never did. */
+  /**
+   * Returns the latest exception of a filter or scorer as text, or an empty string if it has never
+   * thrown one.
+   */
   String lastFault(String name) {
     return faults.getOrDefault(name, "");
   }

@@ -2,12 +2,17 @@ package io.swarm4j.scheduler;
 
 import java.time.Duration;
 
-/** Recent failures of the tasks of one service and spec version, by node. */
+/**
+ * Counts the recent task failures of one service and spec version on each node, so that the
+ * scheduler can avoid nodes on which the tasks keep failing.
+ */
 final class FailureLog {
-  /** Failures on a node from which others are preferred. */
+  /**
+   * The number of recent failures on a node at which the scheduler starts to prefer other nodes.
+   */
   static final int MANY = 5;
 
-  /** How long a failure is held against a node. */
+  /** How long a failure counts against a node. */
   static final Duration WINDOW = Duration.ofMinutes(5);
 
   private final IntCounts recent = new IntCounts();
@@ -16,7 +21,10 @@ final class FailureLog {
   private int head;
   private int size;
 
-  /** Notes a failure; times, in milliseconds, should not go back. */
+  /**
+   * Records a failure on a node. The time {@code at} is in epoch milliseconds, and should not be
+   * earlier than in the previous call.
+   */
   void add(int slot, long at) {
     if (size == times.length) {
       grow();
@@ -27,7 +35,7 @@ final class FailureLog {
     recent.increment(slot);
   }
 
-  /** Drops what is older than the window. */
+  /** Discards the failures that are older than {@link #WINDOW}. */
   void expire(long now) {
     while (size > 0 && times[head] <= now - WINDOW.toMillis()) {
       if (slots[head] >= 0) {
@@ -38,7 +46,7 @@ final class FailureLog {
     }
   }
 
-  /** Forgets a node that is gone. */
+  /** Discards the failures of a removed node. */
   void forget(int slot) {
     for (int i = 0; i < size; i++) {
       int at = head + i & times.length - 1;
@@ -53,7 +61,9 @@ final class FailureLog {
     return recent.size() == 0;
   }
 
-  /** Recent failures on a node, 0 while they are not many. */
+  /**
+   * Returns the number of recent failures on a node, or 0 if there are fewer than {@link #MANY}.
+   */
   int weighing(int slot) {
     int failures = recent.get(slot);
     return failures >= MANY ? failures : 0;
@@ -63,7 +73,7 @@ final class FailureLog {
     return recent.get(slot);
   }
 
-  /** Recent failures by node. */
+  /** Returns the number of recent failures on each node, keyed by {@link NodeTable} slot. */
   IntCounts byNode() {
     return recent;
   }

@@ -4,40 +4,54 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceSpec;
 
 /**
- * A hard condition of a user's own on the node that a task may run on; asked after the built-in
- * ones.
+ * A custom condition that a node must meet to run a task. Custom filters run after the built-in
+ * filters, and are registered with {@link PlacementOptions.Builder#filter}. See {@code
+ * docs/extending.md} in the manual for an example.
  *
- * <p>Answers must follow from the arguments alone: they are kept, and a node is asked again only
- * when something on it changed. Called on the leader's loop, and by dry runs at the same time; it
- * must not block. A filter that throws refuses the node.
+ * <p>Results must depend only on the arguments, because the scheduler caches them until something
+ * changes on the node. A filter must be thread-safe and must not block, because it is called on the
+ * leader's loop and concurrently by dry runs. If a filter throws an exception, the node is
+ * rejected.
  */
 public interface Filter {
 
-  /** Short name for logs and explanations, unique among the filters of a scheduler. */
+  /**
+   * Returns a short name for logs and explanations, which must be unique among the filters of a
+   * scheduler.
+   */
   String name();
 
-  /** Whether tasks of {@code spec} are subject to this filter at all. */
+  /**
+   * Returns whether this filter applies to the tasks of {@code spec}. By default, it applies to all
+   * services.
+   */
   default boolean appliesTo(ServiceSpec spec) {
     return true;
   }
 
   /**
-   * The part that depends on what the node is, not on what runs there; kept until the node changes.
+   * Checks the properties of a node that do not depend on its tasks, such as its labels. The result
+   * is cached until the node changes. By default, all nodes are accepted.
    */
   default boolean accepts(ServiceSpec spec, Node node) {
     return true;
   }
 
   /**
-   * The part that depends on what runs on the node; asked again after every assignment.
+   * Checks whether a node can take another task, given the tasks that it already has. The check is
+   * repeated after every assignment to the node. By default, it returns true.
    *
-   * @param usage valid during the call only
+   * @param usage the node and its current load; valid only during this call
    */
   default boolean hasRoom(ServiceSpec spec, NodeUsage usage) {
     return true;
   }
 
-  /** Text for users, such as {@code licence missing on 3 nodes}. */
+  /**
+   * Returns the message that users see when this filter has rejected the given number of nodes,
+   * such as {@code licence missing on 3 nodes}. The default has the form {@code licence not
+   * satisfied on 3 nodes}, starting with the filter's name.
+   */
   default String explain(int nodes) {
     return name() + " not satisfied on " + Texts.nodes(nodes);
   }

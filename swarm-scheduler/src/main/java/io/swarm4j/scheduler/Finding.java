@@ -4,27 +4,30 @@ import io.swarm4j.model.Node;
 import io.swarm4j.scheduler.Remedy.Subject;
 
 /**
- * What one filter has against a node, and the change that would settle it. Nodes are many and much
- * alike, so one finding stands for all nodes of which the same is true.
+ * The reason why one filter rejects a node, and the change that would resolve it. Nodes that are
+ * rejected for the same reason share one instance, because a swarm can have many similar nodes.
  *
- * @param check number of the filter
- * @param text the objection, with amounts
- * @param cost how large the change is beside others; {@link #NEVER} if there is none
- * @param subject what is to be changed
- * @param change what to do, with {@link #HOST} where the name of the node belongs
+ * @param check the number of the filter in {@link Checks}
+ * @param text the reason for the rejection, including the relevant amounts
+ * @param cost the relative size of the change, or {@link #NEVER} if no change is known to help
+ * @param subject the kind of object that must be changed
+ * @param change the suggested change, with {@link #HOST} as a placeholder for the node's name
  */
 record Finding(int check, String text, int cost, Subject subject, String change) {
   static final int NEVER = 1 << 20;
 
-  /** Stands for the name of the node; no name contains it. */
+  /**
+   * The placeholder for the node's name in a suggested change. No host name can contain this
+   * character.
+   */
   static final String HOST = "\0";
 
-  /** Without a change that would help. */
+  /** Creates a finding for which no remedy is known. */
   static Finding hopeless(int check, String text) {
     return new Finding(check, text, NEVER, Subject.SPEC, "");
   }
 
-  /** What to do if it is this node that is to take the task. */
+  /** Returns the suggested change with the name of the given node filled in. */
   String changeOn(Node node) {
     return change.replace(HOST, node.hostname());
   }

@@ -25,9 +25,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all filters what they have against nodes, in words and amounts, for one group.
+ * Runs all filters on nodes for one task group, and describes each rejection with its amounts and a
+ * remedy. Unlike scheduling, it does not stop at the first filter that rejects a node.
  *
- * <p>Nodes are many and much alike: what is true of several is put into words once.
+ * <p>A swarm can have many similar nodes, so this class caches each finding by its cause, and
+ * builds its text only once. An instance serves one explanation and is not thread-safe.
  */
 final class Findings {
   private static final String NODE_LABELS = "node.labels.";
@@ -37,20 +39,23 @@ final class Findings {
   private final TaskGroup group;
   private final List<Condition> conditions;
 
-  /** By the amount that is free. */
+  /** The findings for insufficient CPU, keyed by the amount of free CPU. */
   private final Map<Long, Finding> cpuShortages = new HashMap<>();
 
   private final Map<Long, Finding> memoryShortages = new HashMap<>();
 
-  /** By the number of the place. */
+  /** The findings for violated rules, keyed by rule and then by {@link Rule#place}. */
   private final Map<Rule, Map<Integer, Finding>> rules = new HashMap<>();
 
-  /** By the number of the filter, and what the finding depends on. */
+  /**
+   * All other findings, keyed by check number and then by the value that determines the finding's
+   * text.
+   */
   private final Map<Integer, Map<Object, Finding>> others = new HashMap<>();
 
   private final Objections none = Objections.none();
 
-  /** What was found so far about the node that is asked about. */
+  /** The findings collected so far for the node that is being evaluated. */
   private Objections found = none;
 
   Findings(Checks checks, NodeTable nodes, TaskGroup group) {
@@ -60,7 +65,10 @@ final class Findings {
     this.conditions = group.needs.constraints().stream().map(Condition::new).toList();
   }
 
-  /** All objections to a node that exists, in the order in which the filters are asked. */
+  /**
+   * Returns all findings against a node, in the order in which they were checked. The node must
+   * exist.
+   */
   Objections of(int slot) {
     Node node = Objects.requireNonNull(nodes.nodeIn(slot));
     found = none;
@@ -124,7 +132,10 @@ final class Findings {
   }
 
   /**
-   * @param cause tells findings of the filter apart
+   * Adds a finding for the current node, and reuses the cached finding if there is one for the same
+   * check and cause.
+   *
+   * @param cause distinguishes different findings of the same filter
    */
   private void add(int check, Object cause, Supplier<Finding> finding) {
     add(
@@ -244,7 +255,9 @@ final class Findings {
     return platform.os() + "/" + platform.architecture();
   }
 
-  /** What other tasks leave on the node, beside CPU and memory. */
+  /**
+   * Adds the findings for host ports in use, the limit of replicas per node, and cluster volumes.
+   */
   private void room(int slot) {
     if (checks.portTaken(group, slot)) {
       add(Checks.HOST_PORT, "", this::portTaken);
@@ -284,7 +297,9 @@ final class Findings {
         "publish another port than " + ports);
   }
 
-  /** A constraint, which holds or not for all nodes with the same value. */
+  /**
+   * Evaluates one placement constraint, and caches the result for each value of the node attribute.
+   */
   private static final class Condition {
     private final Constraint constraint;
     private final @Nullable NodeAttribute attribute;
@@ -296,7 +311,10 @@ final class Findings {
       this.attribute = NodeAttribute.exists(key) ? NodeAttribute.of(key) : null;
     }
 
-    /** What it has against a node. */
+    /**
+     * Returns the finding for a node that violates the constraint, or an empty result if the node
+     * satisfies it.
+     */
     Optional<Finding> on(Node node) {
       String value = attribute == null ? "" : attribute.on(node);
       Optional<Finding> known = byValue.get(value);

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The generic resources of one node: what it has, and what its tasks hold of it.
+ * Tracks the generic resources that one node offers, and how many of them its tasks hold.
  *
- * <p>A kind is either counted or a set of named units; requests are numbers, and of named units the
- * first free ones are given out, in the order in which the node lists them.
+ * <p>Each kind of resource is either a count or a set of named units. A request for a number of
+ * named units receives the first free units, in the order in which the node lists them.
  */
 final class GenericPool {
   private final Map<String, Kind> kinds = new HashMap<>();
@@ -42,7 +42,10 @@ final class GenericPool {
     }
   }
 
-  /** Requests with each kind once: numbers of the same kind are added up. */
+  /**
+   * Returns the requested resources with the counts of each kind added up. Named units are returned
+   * unchanged.
+   */
   static List<GenericResource> merged(List<GenericResource> wanted) {
     Map<String, Long> counts = new LinkedHashMap<>();
     List<GenericResource> merged = new ArrayList<>();
@@ -62,7 +65,7 @@ final class GenericPool {
     return List.copyOf(merged);
   }
 
-  /** Replaces what the node has; what is held stays. */
+  /** Replaces the resources that the node offers. The resources that tasks hold are unchanged. */
   void advertise(List<GenericResource> resources) {
     for (Kind kind : kinds.values()) {
       kind.count = 0;
@@ -92,7 +95,10 @@ final class GenericPool {
     return true;
   }
 
-  /** What a task would get; only if {@link #covers} said yes. */
+  /**
+   * Returns the specific resources that a task would receive. Call this only if {@link #covers}
+   * returned true.
+   */
   List<GenericResource> choose(List<GenericResource> wanted) {
     List<GenericResource> claimed = new ArrayList<>();
     for (GenericResource one : wanted) {

@@ -10,8 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes get the tasks of an image; see {@link ImageSupport}. Unlike other filters, the answer
- * for one node depends on the others, but only in a swarm whose nodes offer different images.
+ * Determines which nodes qualify for the tasks of an image, according to {@link ImageSupport}.
+ * Unlike with other filters, the result for one node can depend on the other nodes, but only if the
+ * nodes offer different images.
  */
 final class ImageCensus {
   private static final Images ANY = new Images(List.of(), true);
@@ -21,9 +22,10 @@ final class ImageCensus {
   private final Map<Needs, ImageSupport> best = new HashMap<>();
 
   /**
-   * Takes in a node as it is now, or null for one that is gone.
+   * Records the current state of a node.
    *
-   * @return whether the answers for other nodes may have changed
+   * @param now the node, or null if it was removed
+   * @return whether the results for other nodes may have changed
    */
   boolean update(NodeId id, @Nullable Node now) {
     Node before = now == null ? nodes.remove(id) : nodes.put(id, now);
@@ -48,7 +50,7 @@ final class ImageCensus {
             .isMetBy(node, needs.image());
   }
 
-  /** Drops what is known for needs that no task has any more. */
+  /** Discards the cached result for requirements that no task has any more. */
   void forget(Needs needs) {
     best.remove(needs);
   }

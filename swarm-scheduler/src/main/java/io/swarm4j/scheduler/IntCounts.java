@@ -1,9 +1,10 @@
 package io.swarm4j.scheduler;
 
 /**
- * Positive counts by small number, for the few numbers that have one.
+ * A sparse map from small non-negative integers to positive counts.
  *
- * <p>An open-addressed table of {@code key + 1} and count in one {@code long}; 0 is a free place.
+ * <p>It is an open-addressing hash table. Each {@code long} entry holds {@code key + 1} in its
+ * upper half and the count in its lower half, and 0 marks a free entry.
  */
 final class IntCounts {
   private static final int SMALLEST = 8;
@@ -22,7 +23,7 @@ final class IntCounts {
     return 0;
   }
 
-  /** Counts up and returns the new count. */
+  /** Increments the count of a key, and returns the new count. */
   int increment(int key) {
     long[] t = table;
     int mask = t.length - 1;
@@ -39,7 +40,10 @@ final class IntCounts {
     return 1;
   }
 
-  /** Counts down and returns the new count; a count of 0 takes no place. */
+  /**
+   * Decrements the count of a key, and returns the new count. A key whose count reaches 0 is
+   * removed.
+   */
   int decrement(int key) {
     int mask = table.length - 1;
     for (int at = home(key, mask); table[at] != 0; at = at + 1 & mask) {
@@ -54,7 +58,7 @@ final class IntCounts {
     throw new IllegalStateException("nothing was counted for " + key);
   }
 
-  /** Forgets one number. */
+  /** Removes a key and its count. */
   void remove(int key) {
     int mask = table.length - 1;
     for (int at = home(key, mask); table[at] != 0; at = at + 1 & mask) {
@@ -69,12 +73,12 @@ final class IntCounts {
     return size;
   }
 
-  /** Number of places to go through with {@link #keyAt} and {@link #countAt}. */
+  /** Returns the size of the hash table, for iterating with {@link #keyAt} and {@link #countAt}. */
   int places() {
     return table.length;
   }
 
-  /** The key at a place, -1 if it is free. */
+  /** Returns the key at an index of the hash table, or -1 if that entry is free. */
   int keyAt(int place) {
     return key(table[place]);
   }
@@ -88,7 +92,8 @@ final class IntCounts {
     size--;
     for (int at = hole + 1 & mask; table[at] != 0; at = at + 1 & mask) {
       int home = home(key(table[at]), mask);
-      if ((at - home & mask) >= (at - hole & mask)) { // its home is not past the hole
+      // The hole is on this entry's probe path, so shift the entry back.
+      if ((at - home & mask) >= (at - hole & mask)) {
         table[hole] = table[at];
         hole = at;
       }

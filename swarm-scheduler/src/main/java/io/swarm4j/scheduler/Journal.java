@@ -1,14 +1,16 @@
 package io.swarm4j.scheduler;
 
 /**
- * Which numbers changed of late, so that what is derived from them can be brought up to date when
- * it is used next.
+ * A ring buffer of the recently changed node slots. Caches use it to update themselves
+ * incrementally when they are next read.
  */
 final class Journal {
   private final int[] ring;
   private long end;
 
-  /** Keeps the last {@code size} entries, a power of two. */
+  /**
+   * Creates a journal that keeps the last {@code size} entries. The size must be a power of two.
+   */
   Journal(int size) {
     ring = new int[size];
   }
@@ -17,12 +19,12 @@ final class Journal {
     ring[(int) end++ & ring.length - 1] = number;
   }
 
-  /** Position after the last entry. */
+  /** Returns the position after the last entry, which increases with every change. */
   long end() {
     return end;
   }
 
-  /** Whether all entries from {@code position} on are still kept. */
+  /** Checks whether all entries from {@code position} onwards are still in the buffer. */
   boolean keeps(long position) {
     return end - position <= ring.length;
   }

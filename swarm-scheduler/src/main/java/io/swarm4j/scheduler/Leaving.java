@@ -10,18 +10,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks that run until others have taken over from them, which are placed now: to spread a service
- * is to spread what stays, so that the earlier ones do not count.
+ * Finds the running tasks that will stop once the tasks being scheduled have taken over from them.
+ * The scheduler ignores these tasks when it spreads a service, so that the distribution is even
+ * after the takeover.
  */
 final class Leaving {
-  /** More tasks than one transaction places. */
+  /**
+   * The maximum number of waiting tasks to examine, which is more than one transaction can place.
+   */
   private static final int MAX_COUNT = 256;
 
   private static final int[] NONE = {};
 
   private Leaving() {}
 
-  /** The slots of their nodes, one for each such task. */
+  /**
+   * Returns the {@link NodeTable} slot of the node of each task that the waiting tasks will
+   * replace. Returns an empty array if the service limits its replicas per node.
+   */
   static int[] nodes(WaitingTasks waiting, State state, ClusterModel model) {
     if (waiting.group.mostPerNode > 0 || !takesOver(waiting, state)) {
       return NONE;
@@ -33,12 +39,18 @@ final class Leaving {
         .toArray();
   }
 
-  /** Those of an update or a move come together, so that the first one tells. */
+  /**
+   * Checks whether the waiting tasks replace running tasks. Only the first task is examined,
+   * because the tasks of an update or move are queued together.
+   */
   private static boolean takesOver(WaitingTasks waiting, State state) {
     return waiting.first(1).stream().anyMatch(id -> !before(state, id).isEmpty());
   }
 
-  /** The tasks whose room on a node one gets that starts only after their end. */
+  /**
+   * Returns the tasks whose resources {@code next} can reuse, because it starts only after they
+   * have stopped.
+   */
   static List<Task> room(Task next, State state) {
     Takeover takeover = next.takeover();
     return takeover == null || takeover.startsFirst() || next.desiredState() != TaskState.READY

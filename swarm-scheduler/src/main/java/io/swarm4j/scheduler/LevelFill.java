@@ -1,14 +1,18 @@
 package io.swarm4j.scheduler;
 
 /**
- * Spreads tasks by going through nodes in the order that {@link Levels} keeps anyway, so that most
- * nodes are never looked at.
+ * Spreads tasks by visiting nodes in ascending order of their task count, which {@link Levels}
+ * already maintains. Most nodes therefore never have to be examined.
  *
- * <p>Nodes without a task of the service come first, from the levels or, where few are left that
- * may take one, from a heap; then those with tasks of the service, from a heap.
+ * <p>Nodes without a task of the service come first. They are taken from {@link Levels}, or from a
+ * heap if few of them are eligible. Nodes that already have tasks of the service follow, from a
+ * heap.
  */
 final class LevelFill implements NodeSelector {
-  /** Nodes without room that are met before the nodes with room are asked for as a set. */
+  /**
+   * The number of full nodes after which the selector restricts its candidates to the set of nodes
+   * with enough free CPU and memory.
+   */
   private static final int MAX_MISSES = 32;
 
   private final ClusterModel model;
@@ -31,13 +35,13 @@ final class LevelFill implements NodeSelector {
     DONE
   }
 
-  @SuppressWarnings("NullAway") // begin sets the group before it is read
+  @SuppressWarnings("NullAway") // The group is set by begin() before it is read.
   LevelFill(ClusterModel model) {
     this.model = model;
     this.nodes = model.nodes;
   }
 
-  /** Starts afresh for a group, with all nodes. */
+  /** Resets this selector for a group, with all nodes as candidates. */
   LevelFill begin(TaskGroup newGroup) {
     group = newGroup;
     nodes.arrange();
@@ -61,7 +65,10 @@ final class LevelFill implements NodeSelector {
     return this;
   }
 
-  /** Starts afresh for a group, with these nodes only. */
+  /**
+   * Resets this selector for a group, with only the first {@code count} entries of {@code slots} as
+   * candidates.
+   */
   LevelFill begin(TaskGroup newGroup, int[] slots, int count) {
     group = newGroup;
     nodes.arrange();
@@ -110,7 +117,10 @@ final class LevelFill implements NodeSelector {
     chooseWay(count);
   }
 
-  /** The levels, or a heap where so few nodes are left that going through all levels costs more. */
+  /**
+   * Chooses how to iterate over the candidates. Uses {@link Levels}, unless there are so few
+   * candidates that building a heap is cheaper than scanning all levels.
+   */
   private void chooseWay(int count) {
     if (count > nodes.levels.used() * words / 8) {
       stage = Stage.LEVELS;
@@ -140,7 +150,10 @@ final class LevelFill implements NodeSelector {
     return -1;
   }
 
-  /** Returns -1 if this way came to an end. */
+  /**
+   * Reserves the next node in the order of {@link Levels} and returns its slot. Returns -1 if the
+   * selector has switched to another stage.
+   */
   private int nextFromLevels() {
     while (stage == Stage.LEVELS) {
       while (bits == 0) {
@@ -180,7 +193,8 @@ final class LevelFill implements NodeSelector {
       }
       model.take(group, slot);
       if (stage == Stage.HEAP_OF_NEW) {
-        heap.removeTop(); // comes back with the nodes of the service
+        // The node is added again in the next stage, with the nodes that run the service.
+        heap.removeTop();
       } else {
         heap.replaceTop(rank(slot));
       }

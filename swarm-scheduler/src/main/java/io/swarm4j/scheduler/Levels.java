@@ -6,11 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All nodes by how many tasks they have: for each number a set of node positions.
+ * Groups all nodes by their number of tasks, which is called their level. Each level has a bit set
+ * of node positions.
  *
- * <p>Going through the sets from the lowest number on, and through each by position, meets the
- * nodes in the order of spreading. There are few numbers at a time, since to have n different ones
- * takes n²/2 tasks.
+ * <p>Iterating over the levels in ascending order, and over each set by position, visits the nodes
+ * in the order that the spread strategy prefers. Few levels are in use at a time, because n
+ * different levels require about n²/2 tasks.
  */
 final class Levels {
   private final List<long[]> spare = new ArrayList<>();
@@ -58,12 +59,15 @@ final class Levels {
     }
   }
 
-  /** How many numbers of tasks occur. */
+  /** Returns the number of distinct task counts among the nodes. */
   int used() {
     return used;
   }
 
-  /** The lowest number of tasks from {@code level} on that occurs, -1 if there is none. */
+  /**
+   * Returns the lowest task count at or above {@code level} that some node has, or -1 if there is
+   * none.
+   */
   int next(int level) {
     for (int word = level >>> 6; word < inUse.length; word++) {
       long bits = inUse[word] & (word == level >>> 6 ? -1L << level : -1L);
@@ -74,7 +78,10 @@ final class Levels {
     return -1;
   }
 
-  /** The nodes with that number of tasks; only for numbers that occur. */
+  /**
+   * Returns the positions of the nodes that have exactly {@code level} tasks, as a bit set. At
+   * least one node must have that count.
+   */
   long[] at(int level) {
     long[] set = sets[level];
     if (set == null) {

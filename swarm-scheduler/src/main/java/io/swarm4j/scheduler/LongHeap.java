@@ -2,7 +2,7 @@ package io.swarm4j.scheduler;
 
 import java.util.Arrays;
 
-/** A binary min-heap of longs that keeps its array between uses. */
+/** A binary min-heap of {@code long} values that reuses its array after it is cleared. */
 final class LongHeap {
   private long[] heap = new long[64];
   private int size;
@@ -15,7 +15,10 @@ final class LongHeap {
     return size == 0;
   }
 
-  /** Adds without order; {@link #order} follows before anything is taken out. */
+  /**
+   * Appends a value without restoring the heap order. Call {@link #order} before reading or
+   * removing the top value.
+   */
   void add(long value) {
     if (size == heap.length) {
       heap = Arrays.copyOf(heap, size * 2);

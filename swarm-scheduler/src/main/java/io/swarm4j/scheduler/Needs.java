@@ -20,17 +20,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tasks need a node to be, whatever runs on it; services with equal needs share one look at
- * the nodes.
+ * The requirements that tasks place on a node, independent of the node's load. Services with equal
+ * requirements share one cached set of matching nodes.
  *
- * @param constraints all must hold
- * @param platforms one must fit; empty for any
- * @param image normalized
- * @param networkDrivers drivers of the networks
- * @param volumeDrivers drivers of the volumes
- * @param logDriver driver of the log, empty if any will do
- * @param owner tells services apart whose users' filters may look at anything in the spec; null
- *     without such filters
+ * @param constraints the placement constraints, all of which must hold
+ * @param platforms the supported platforms, one of which must match; empty for any platform
+ * @param image the normalized image reference
+ * @param networkDrivers the drivers of the tasks' networks
+ * @param volumeDrivers the drivers of the tasks' volumes
+ * @param logDriver the log driver, or an empty string if no particular driver is needed
+ * @param owner a key that prevents sharing with other services if custom filters apply, because
+ *     those can inspect the whole spec; null otherwise
  */
 record Needs(
     List<Constraint> constraints,
@@ -82,7 +82,10 @@ record Needs(
     return state.network(NetworkId.parse(idOrName));
   }
 
-  /** Whether the node is what the tasks need, apart from their image. */
+  /**
+   * Checks whether a node has the required plugins and satisfies the constraints and platforms. The
+   * image is not checked.
+   */
   boolean allow(Node node) {
     return pluginsPresent(node) && constraintsHold(node) && platformFits(node);
   }
@@ -111,7 +114,10 @@ record Needs(
     return false;
   }
 
-  /** A node that did not say which plug-ins it has is taken to have all. */
+  /**
+   * Checks whether a node has the required network, volume and log plugins. A node that reports no
+   * plugins is assumed to have all of them.
+   */
   boolean pluginsPresent(Node node) {
     List<Plugin> plugins = node.description().plugins();
     if (plugins.isEmpty()) {

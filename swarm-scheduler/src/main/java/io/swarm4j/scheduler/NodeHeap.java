@@ -2,7 +2,7 @@ package io.swarm4j.scheduler;
 
 import java.util.Arrays;
 
-/** Nodes of which the best comes first. */
+/** A binary heap of nodes, with the best node according to a {@link NodeOrder} at the top. */
 final class NodeHeap {
   private final NodeOrder order;
   private int[] slots = new int[4];
@@ -20,7 +20,10 @@ final class NodeHeap {
     return slots[0];
   }
 
-  /** Adds a node that was weighed; call {@link #order} after the last one. */
+  /**
+   * Appends a node that {@link NodeOrder#weigh} has ranked. Call {@link #order} after the last
+   * node.
+   */
   void add(int slot) {
     if (size == slots.length) {
       slots = Arrays.copyOf(slots, size * 2);
@@ -34,7 +37,10 @@ final class NodeHeap {
     }
   }
 
-  /** Finds the place of the first node, which took a task, or removes it if it takes no more. */
+  /**
+   * Ranks the top node again after it has received a task, and restores the heap order. Removes the
+   * node if it cannot take another task.
+   */
   void reorderTop() {
     if (order.weigh(slots[0])) {
       sink(0, slots[0]);

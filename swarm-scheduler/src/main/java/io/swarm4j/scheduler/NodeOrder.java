@@ -2,7 +2,10 @@ package io.swarm4j.scheduler;
 
 import org.jspecify.annotations.Nullable;
 
-/** The order of nodes for further tasks of one group, and whether a node takes one at all. */
+/**
+ * Ranks nodes for the next task of a group, and determines whether a node can take another task at
+ * all.
+ */
 final class NodeOrder {
   private final ClusterModel model;
   private final NodeTable nodes;
@@ -15,7 +18,9 @@ final class NodeOrder {
   private final long[] ranks;
 
   /**
-   * @param rules of the group towards other tasks; null without any
+   * Creates the ranking for a group.
+   *
+   * @param rules the group's affinity, topology and preference rules, or null if there are none
    */
   NodeOrder(ClusterModel model, TaskGroup group, Strategy strategy, @Nullable Rules rules) {
     this.model = model;
@@ -30,7 +35,7 @@ final class NodeOrder {
     this.ranks = new long[nodes.slotCount()];
   }
 
-  /** Ranks a node anew; whether it takes another task. */
+  /** Recomputes the rank of a node, and returns whether the node can take another task. */
   boolean weigh(int slot) {
     if (!model.checks.hasRoom(group, slot)) {
       return false;
@@ -54,7 +59,10 @@ final class NodeOrder {
     return !Double.isNaN(scores[slot]);
   }
 
-  /** Compares two nodes that were weighed; the better one is less. */
+  /**
+   * Compares two nodes that {@link #weigh} has ranked. The result is negative if the first node is
+   * better.
+   */
   int compare(int slot, int other) {
     return rules == null
         ? compare(slot, other, 0)
@@ -62,10 +70,11 @@ final class NodeOrder {
   }
 
   /**
-   * Compares two nodes of different cells.
+   * Compares two ranked nodes that belong to different cells of a {@link RuledFill}. The result is
+   * negative if the first node is better.
    *
-   * @param wish what the wishes for the first one's cell add up to
-   * @param otherWish the same for the second one
+   * @param wish the total weight of the soft rules that the first node's cell satisfies
+   * @param otherWish the total weight of the soft rules that the second node's cell satisfies
    */
   int compare(int slot, int wish, int other, int otherWish) {
     return compare(slot, other, wishes[slot] + wish - wishes[other] - otherWish);

@@ -1,12 +1,13 @@
 package io.swarm4j.scheduler;
 
-/** Selects nodes for the tasks of one group, one after the other, best first. */
+/** Selects nodes for the tasks of one group, one task at a time and best node first. */
 interface NodeSelector {
 
   /**
-   * Takes the best node for one more task and accounts for it.
+   * Selects the best node for one more task, and reserves room for the task in the model.
    *
-   * @return the node's slot, or -1 if no node takes another task of the group
+   * @return the node's slot in the {@link NodeTable}, or -1 if no node can take another task of the
+   *     group
    */
   int next();
 }

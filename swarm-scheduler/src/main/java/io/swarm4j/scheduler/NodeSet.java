@@ -1,8 +1,8 @@
 package io.swarm4j.scheduler;
 
 /**
- * Nodes that have something in common, as bits by position; brought up to date when it is used, by
- * looking only at nodes that changed since.
+ * A cached set of the nodes that match a predicate, stored as a bit set by node position. The set
+ * is updated lazily when it is read, normally by checking only the nodes that have changed.
  */
 final class NodeSet {
   private final NodeTable table;
@@ -12,13 +12,15 @@ final class NodeSet {
   private long deal = -1;
   private long seen;
 
-  /** Decides which nodes belong. */
+  /** Decides whether a node belongs to the set. */
   interface Membership {
     boolean includes(int slot);
   }
 
   /**
-   * @param changes where slots are noted whose membership may have changed
+   * Creates a set, which is computed when it is first read.
+   *
+   * @param changes the journal of the node slots whose membership may have changed
    */
   NodeSet(NodeTable table, Journal changes, Membership membership) {
     this.table = table;
@@ -26,7 +28,10 @@ final class NodeSet {
     this.membership = membership;
   }
 
-  /** The nodes as they are now; valid until the next change, not to be written to. */
+  /**
+   * Returns the current members as a bit set by node position. The array must not be modified, and
+   * is valid only until the next change of a node.
+   */
   long[] bits() {
     table.arrange();
     int nodes = table.slotAt.length;
@@ -56,12 +61,18 @@ final class NodeSet {
     return position >= 0 && Bits.has(bits(), position);
   }
 
-  /** A set and how many groups use it, so that it can be dropped after the last. */
+  /**
+   * A node set with a count of the task groups that use it, so that it can be discarded when it is
+   * unused.
+   */
   static final class Shared {
     final NodeSet set;
     int users;
 
-    /** Whether few nodes were in the set of late, so that it saves work to ask it first. */
+    /**
+     * Whether the set contained fewer than half of the nodes when it was last used. It then pays to
+     * restrict the candidates to this set first.
+     */
     boolean isScarce;
 
     Shared(NodeSet set) {

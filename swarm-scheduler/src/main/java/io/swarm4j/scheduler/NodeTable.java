@@ -12,12 +12,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes and what is taken of them, in arrays.
+ * Stores the nodes and their reserved resources in parallel arrays, so that the scheduler can scan
+ * many nodes quickly.
  *
- * <p>A node has a <em>slot</em> for as long as it exists or tasks hold it, and, while it exists, a
- * <em>position</em>: its place in an order that a hash of seed and node id draws by lot. Positions
- * are where sets of nodes have their bits, and what decides between nodes that are equal otherwise;
- * all of them are dealt anew when a node comes or goes.
+ * <p>Each node has two indexes. Its <em>slot</em> indexes these arrays, and is unrelated to the
+ * slots of a service. It stays the same as long as the node exists or has tasks. Its
+ * <em>position</em> is its rank in a pseudo-random order that is derived from the seed and the node
+ * id. Positions index the bit sets of nodes, and break ties between otherwise equal nodes.
+ *
+ * <p>All positions are reassigned when a node is added or removed, which makes those changes
+ * expensive but keeps placement deterministic. This class belongs to one {@link ClusterModel} and
+ * is not thread-safe.
  */
 final class NodeTable {
   private static final int ROOM_CHANGES = 1 << 14;
@@ -38,52 +43,58 @@ final class NodeTable {
   private @Nullable PortCounts[] ports = new PortCounts[0];
   private int[] held = new int[0];
 
-  /** Per slot: what no task has reserved. */
+  /** The unreserved CPU of each node in nano-CPUs, indexed by slot. */
   long[] freeCpu = new long[0];
 
   long[] freeMemory = new long[0];
 
-  /** Per slot: tasks that are wanted. */
+  /** The number of tasks on each node that have not been ordered to stop, indexed by slot. */
   int[] tasks = new int[0];
 
-  /** Per slot: its position, -1 if there is no node. */
+  /** The position of each node, indexed by slot, or -1 for a slot without a node. */
   int[] positions = new int[0];
 
-  /** Per position: the slot. */
+  /** The slot of each node, indexed by position. */
   int[] slotAt = new int[0];
 
-  /** Per position: whether the node may get tasks. */
+  /** A bit set, indexed by position, of the nodes that may receive new tasks. */
   long[] ready = new long[0];
 
   final Levels levels = new Levels();
 
-  /** Slots whose free resources changed. */
+  /** The slots of the nodes whose free CPU or memory has recently changed. */
   final Journal roomChanges = new Journal(ROOM_CHANGES);
 
-  /** Slots whose node changed. */
+  /**
+   * The slots of the nodes that were recently added or removed, or whose availability, labels or
+   * other properties have changed.
+   */
   final Journal natureChanges = new Journal(NATURE_CHANGES);
 
   final ImageCensus images = new ImageCensus();
 
-  /** Rises whenever positions are dealt. */
+  /**
+   * A counter that increases whenever the node positions are reassigned, which invalidates all bit
+   * sets of nodes.
+   */
   long deal;
 
   NodeTable(long seed) {
     this.seed = seed;
   }
 
-  /** Slots are numbers below this one. */
+  /** Returns the exclusive upper bound of the slot numbers. */
   int slotCount() {
     return slotCount;
   }
 
-  /** The slot of a node, -1 if it has none. */
+  /** Returns the slot of a node, or -1 if the node is unknown. */
   int slotOf(NodeId id) {
     Integer slot = slots.get(id);
     return slot == null ? -1 : slot;
   }
 
-  /** The node in a slot; null if it is gone and tasks still hold it, or the slot is free. */
+  /** Returns the node in a slot, or null if the slot is free or its node was removed. */
   @Nullable Node nodeIn(int slot) {
     return nodes[slot];
   }
@@ -92,7 +103,7 @@ final class NodeTable {
     return ids[slot];
   }
 
-  /** The slot of a node that may be unknown yet. */
+  /** Returns the slot of a node, and allocates a slot if the node is not known yet. */
   int claimSlot(NodeId id) {
     Integer known = slots.get(id);
     if (known != null) {
@@ -133,7 +144,7 @@ final class NodeTable {
     return slotCount++;
   }
 
-  /** Takes in a node as it is now and returns its slot, or -1 if nothing of interest changed. */
+  /** Adds or updates a node. Returns its slot, or -1 if nothing changed that affects placement. */
   int put(Node node) {
     int slot = claimSlot(node.id());
     Node before = nodes[slot];
@@ -164,7 +175,7 @@ final class NodeTable {
     return before.isSchedulable() != after.isSchedulable() || differsInNature(before, after);
   }
 
-  /** Whether a node has changed in what constraints and filters look at. */
+  /** Checks whether a node has changed in a property that constraints or filters can inspect. */
   static boolean differsInNature(Node before, Node after) {
     return before.role() != after.role()
         || !before.status().address().equals(after.status().address())
@@ -172,7 +183,7 @@ final class NodeTable {
         || !before.description().equals(after.description());
   }
 
-  /** Takes a node out and returns its slot, or -1 if it was unknown. */
+  /** Removes a node and returns its slot, or -1 if the node was unknown. */
   int remove(NodeId id) {
     int slot = slotOf(id);
     if (slot < 0 || nodes[slot] == null) {
@@ -184,7 +195,10 @@ final class NodeTable {
     return slot;
   }
 
-  /** Whether nothing refers to the slot any more; it is free for another node then. */
+  /**
+   * Releases a slot for reuse if its node was removed and no task holds resources on it. Returns
+   * whether the slot was released.
+   */
   boolean freeIfUnused(int slot) {
     if (nodes[slot] != null || held[slot] > 0 || !slots.remove(ids[slot], slot)) {
       return false;
@@ -196,7 +210,7 @@ final class NodeTable {
     return true;
   }
 
-  /** Sets resources and ports aside for a task. */
+  /** Reserves the resources and host ports of one task on a node. */
   void hold(int slot, TaskGroup group, List<GenericResource> assigned) {
     held[slot]++;
     if (group.cpu != 0 || group.memory != 0) {
@@ -227,7 +241,7 @@ final class NodeTable {
     }
   }
 
-  /** Counts one more wanted task. */
+  /** Increments the task count of a node. */
   void countUp(int slot) {
     int count = tasks[slot]++;
     if (inPosition && positions[slot] >= 0) {
@@ -258,7 +272,10 @@ final class NodeTable {
     return open != null && open.anyOf(wanted);
   }
 
-  /** The larger of the reserved shares of CPU and memory, 0 to 1; more if the node has shrunk. */
+  /**
+   * Returns the reserved fraction of a node's CPU or memory, whichever is larger. The result can
+   * exceed 1 if the node's capacity has been reduced.
+   */
   double fullness(int slot) {
     Resources total = totals[slot];
     double cpu = share(total.nanoCpus(), freeCpu[slot]);
@@ -287,7 +304,7 @@ final class NodeTable {
     return counts;
   }
 
-  /** Deals positions if nodes came or went since the last time. */
+  /** Reassigns the positions of all nodes if a node was added or removed since the last call. */
   void arrange() {
     if (inPosition) {
       return;
@@ -316,7 +333,7 @@ final class NodeTable {
     }
   }
 
-  /** The slots of all nodes, in the order of the nodes' ids. */
+  /** Returns the slots of all nodes, ordered by node id. */
   int[] slotsById() {
     long[] keys = new long[slotCount];
     int count = 0;
@@ -347,8 +364,8 @@ final class NodeTable {
   }
 
   /**
-   * Nodes with the same lot, or the same upper part of a key, go by id, not by slot, which depends
-   * on history.
+   * Orders entries with equal sort keys by node id. Ordering them by slot would make the result
+   * depend on the order in which the nodes were added.
    */
   private void settleTies(long[] lots, int count) {
     for (int i = 1; i < count; i++) {

@@ -3,24 +3,42 @@ package io.swarm4j.scheduler;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceId;
 
-/** A node and what is taken of it, as filters and scorers see it while a decision is made. */
+/**
+ * A node and its current load, as seen by a {@link Filter} or {@link Scorer} during a placement
+ * decision. An instance is valid only during the call to which it is passed.
+ */
 public interface NodeUsage {
 
-  /** The node itself. */
+  /** Returns the node that is being evaluated. */
   Node node();
 
-  /** Billionths of a CPU that no task has reserved; negative if the node has shrunk. */
+  /**
+   * Returns the CPU that no task has reserved, in billionths of a CPU. The result can be negative
+   * if the node's capacity has been reduced.
+   */
   long freeNanoCpus();
 
-  /** Bytes of memory that no task has reserved; negative if the node has shrunk. */
+  /**
+   * Returns the memory that no task has reserved, in bytes. The result can be negative if the
+   * node's capacity has been reduced.
+   */
   long freeMemoryBytes();
 
-  /** Tasks on the node that are wanted, of all services. */
+  /**
+   * Returns the number of tasks of all services on the node, excluding tasks that have been ordered
+   * to stop.
+   */
   int tasks();
 
-  /** Tasks on the node that are wanted, of the service that is being placed. */
+  /**
+   * Returns the number of tasks on the node that belong to the service being placed, excluding
+   * tasks that have been ordered to stop.
+   */
   int tasksOfService();
 
-  /** Tasks on the node that are wanted, of any service. */
+  /**
+   * Returns the number of tasks of the given service on the node, excluding tasks that have been
+   * ordered to stop.
+   */
   int tasksOf(ServiceId service);
 }

@@ -4,13 +4,16 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceId;
 import java.util.Objects;
 
-/** A node as filters and scorers see it; one object that is moved from node to node. */
+/**
+ * A reusable implementation of {@link NodeUsage}. One instance is pointed at each node in turn, to
+ * avoid allocations.
+ */
 final class NodeView implements NodeUsage {
   private final ClusterModel model;
   private TaskGroup group;
   private int slot;
 
-  @SuppressWarnings("NullAway") // set by of before anybody sees it
+  @SuppressWarnings("NullAway") // The group is set by of() before the view is used.
   NodeView(ClusterModel model) {
     this.model = model;
   }

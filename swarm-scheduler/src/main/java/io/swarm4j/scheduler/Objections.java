@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** All findings about a node together; nodes with the same findings share them. */
+/** The list of all findings against a node. Nodes with the same findings share one instance. */
 final class Objections {
   private static final int FEW = 4;
 
@@ -16,7 +16,10 @@ final class Objections {
   private List<Verdict.Refusal> refusals = List.of();
   private int nodes;
 
-  /** Of the nodes that are refused for these, the first by name. */
+  /**
+   * The node with the alphabetically first host name among the nodes that were rejected with these
+   * findings.
+   */
   private @Nullable Node first;
 
   private Objections(List<Finding> findings) {
@@ -27,7 +30,10 @@ final class Objections {
     return new Objections(List.of());
   }
 
-  /** These and one more, the same for the same finding. */
+  /**
+   * Returns the instance that has these findings followed by {@code finding}. Repeated calls with
+   * the same finding return the same instance.
+   */
   Objections and(Finding finding) {
     Objections next = more.get(finding);
     if (next == null) {
@@ -39,12 +45,15 @@ final class Objections {
     return next;
   }
 
-  /** In the order in which the filters are asked; the first one counts in summaries. */
+  /**
+   * Returns the findings in the order in which they were checked. Summaries count only the first
+   * finding.
+   */
   List<Finding> findings() {
     return findings;
   }
 
-  /** How many nodes were refused for these. */
+  /** Returns the number of nodes that were rejected with exactly these findings. */
   int nodes() {
     return nodes;
   }
@@ -62,7 +71,9 @@ final class Objections {
     return new Verdict.Refused(node, refusals);
   }
 
-  /** What would have to be done on one of the nodes, finding by finding. */
+  /**
+   * Returns the suggested change for each finding, using one of the rejected nodes as the example.
+   */
   List<String> changes() {
     Node node = Objects.requireNonNull(first);
     return findings.stream().map(finding -> finding.changeOn(node)).toList();

@@ -16,15 +16,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which node runs which task, and explains why: the scheduler as a library, without a store
- * of its own.
- *
- * <p>The same state, options and seed give the same decisions. Not thread-safe.
+ * Decides which node runs each task, and explains its decisions. This is the scheduler's logic as a
+ * library, which works on any {@link State} and writes nothing to a store.
  *
  * <pre>{@code
  * PlacementEngine engine = PlacementEngine.of(view, PlacementOptions.DEFAULT);
  * List<Decision> decisions = engine.place(tasks, view, now);
  * }</pre>
+ *
+ * <p>The same state, options and seed always produce the same decisions. An engine keeps its own
+ * model of the nodes and tasks. This makes placement fast, but the caller must keep the model
+ * current with {@link #apply}. This class is not thread-safe. See {@code docs/placement.md} in the
+ * manual.
  */
 public final class PlacementEngine {
   private final ClusterModel model;
@@ -33,7 +36,7 @@ public final class PlacementEngine {
     this.model = model;
   }
 
-  /** An engine that knows all nodes and tasks of {@code state}. */
+  /** Creates an engine whose model contains all nodes and tasks of {@code state}. */
   public static PlacementEngine of(State state, PlacementOptions options) {
     ClusterModel model = newModel(state, options, ClusterModel.Listener.NONE);
     model.load(state);
@@ -47,24 +50,27 @@ public final class PlacementEngine {
   }
 
   /**
-   * Follows a change of a node, task or service; others are ignored.
+   * Updates the engine's model for a change of a node, task or service. Changes of other objects
+   * are ignored.
    *
-   * @param state a state that contains the change
+   * @param state a state that already contains the change
    */
   public void apply(Change change, State state) {
     model.apply(change, state);
   }
 
   /**
-   * Decides for tasks that are pending, and counts those that it places as placed from now on.
+   * Chooses nodes for pending tasks. The engine counts the placed tasks in all later decisions.
    *
-   * <p>Tasks of the same service and spec version are placed together, in the order given, groups
-   * in the order of their first task: the outcome is that of placing them one by one in that order.
+   * <p>Tasks with the same service and spec version are placed as a group, in the given order, and
+   * the groups are placed in the order of their first task. The result is the same as placing the
+   * tasks one by one in that order.
    *
-   * @param state where the specs are found
-   * @param now failures of the last five minutes count
+   * @param state the state that contains the specs of the tasks
+   * @param now the current time; task failures in the preceding five minutes count against their
+   *     nodes
    * @return one decision for each task, in the order of {@code tasks}
-   * @throws IllegalArgumentException if a task's spec is not in {@code state}
+   * @throws IllegalArgumentException if the spec of a task is not in {@code state}
    */
   public List<Decision> place(List<Task> tasks, State state, Instant now) {
     Decision[] decisions = new Decision[tasks.size()];
@@ -88,7 +94,10 @@ public final class PlacementEngine {
     return List.of(decisions);
   }
 
-  /** Tries those again that wait for tasks which were placed after them; whether any was tried. */
+  /**
+   * Retries the rejected tasks whose rules depend on tasks that were placed after them. Returns
+   * whether any task was retried.
+   */
   private boolean retry(
       List<Task> tasks,
       Decision[] decisions,
@@ -152,10 +161,12 @@ public final class PlacementEngine {
   }
 
   /**
-   * Asks all filters about all nodes for one task, as if it were to be placed now.
+   * Explains for each node whether it could run a task now, by running all filters on it. The task
+   * is not placed.
    *
-   * @param state where the spec is found
-   * @param now failures of the last five minutes count
+   * @param state the state that contains the task's spec
+   * @param now the current time; task failures in the preceding five minutes count against their
+   *     nodes
    * @throws IllegalArgumentException if the task's spec is not in {@code state}
    */
   public Explanation explain(Task task, State state, Instant now) {

@@ -7,10 +7,23 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How tasks are placed: strategy, further filters and scorers. Immutable. */
+/**
+ * Configures how the scheduler places tasks, with a strategy, custom filters and scorers. Instances
+ * are immutable.
+ *
+ * <pre>{@code
+ * PlacementOptions options =
+ *     PlacementOptions.builder()
+ *         .scorer((spec, usage) -> usage.freeMemoryBytes(), 1)
+ *         .build();
+ * }</pre>
+ *
+ * <p>Pass the options to {@code Swarm.Builder.placement} or {@code SwarmNodeBuilder.placement}. See
+ * {@code docs/extending.md} in the manual.
+ */
 public final class PlacementOptions {
 
-  /** As Docker does: spread, built-in filters only. */
+  /** The default options, which spread tasks like Docker and use no custom filters or scorers. */
   public static final PlacementOptions DEFAULT = builder().build();
 
   private static final int MAX_EXTENSIONS = 32;
@@ -29,40 +42,52 @@ public final class PlacementOptions {
     this.seed = builder.seed;
   }
 
-  /** A scorer and how much its opinion counts. */
+  /** A scorer and the factor by which its scores are multiplied. */
   public record WeightedScorer(Scorer scorer, double weight) {}
 
-  /** Starts from the defaults. */
+  /** Returns a builder that is initialized with the default options. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Which node comes first. */
+  /**
+   * Returns the strategy that chooses among the nodes that pass all filters. The default is {@link
+   * Strategy#SPREAD}.
+   */
   public Strategy strategy() {
     return strategy;
   }
 
-  /** Filters beyond the built-in ones, in the order in which they are asked. */
+  /** Returns the custom filters, in the order in which they run. By default, there are none. */
   public List<Filter> filters() {
     return filters;
   }
 
-  /** Opinions that count before the strategy does. */
+  /**
+   * Returns the custom scorers, whose scores take precedence over the strategy. By default, there
+   * are none.
+   */
   public List<WeightedScorer> scorers() {
     return scorers;
   }
 
-  /** What is known of cluster volumes. */
+  /**
+   * Returns the lookup that tells which cluster volumes a node can mount. The default is {@link
+   * ClusterVolumes#NONE}.
+   */
   public ClusterVolumes volumes() {
     return volumes;
   }
 
-  /** What decides between nodes that are equal otherwise; if empty, the cluster's id does. */
+  /**
+   * Returns the seed that breaks ties between otherwise equal nodes. It is empty by default, in
+   * which case the seed is derived from the cluster's id.
+   */
   public OptionalLong seed() {
     return seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
   }
 
-  /** Collects options. */
+  /** Builds {@link PlacementOptions}. */
   public static final class Builder {
     private final List<Filter> filters = new ArrayList<>();
     private final List<WeightedScorer> scorers = new ArrayList<>();
@@ -72,45 +97,58 @@ public final class PlacementOptions {
 
     private Builder() {}
 
-    /** By default {@link Strategy#SPREAD}. */
+    /**
+     * Sets the strategy that chooses among the nodes that pass all filters. The default is {@link
+     * Strategy#SPREAD}.
+     */
     public Builder strategy(Strategy newStrategy) {
       strategy = newStrategy;
       return this;
     }
 
-    /** Adds a filter. */
+    /**
+     * Adds a custom filter. Custom filters run after the built-in filters, in the order in which
+     * they were added.
+     */
     public Builder filter(Filter filter) {
       filters.add(filter);
       return this;
     }
 
     /**
-     * Adds a scorer.
+     * Adds a custom scorer. The scheduler prefers the node with the highest weighted sum of scores.
      *
-     * @param weight factor of its scores; negative turns its opinion round
+     * @param weight the factor by which the scorer's scores are multiplied; a negative weight
+     *     reverses its preference
      */
     public Builder scorer(Scorer scorer, double weight) {
       scorers.add(new WeightedScorer(scorer, weight));
       return this;
     }
 
-    /** Where cluster volumes are; without it no node can mount any. */
+    /**
+     * Sets the lookup that tells which cluster volumes a node can mount. By default, no node can
+     * mount any cluster volume.
+     */
     public Builder volumes(ClusterVolumes newVolumes) {
       volumes = newVolumes;
       return this;
     }
 
-    /** Decides between nodes that are equal otherwise; the same seed gives the same placement. */
+    /**
+     * Sets the seed that breaks ties between otherwise equal nodes. The same seed produces the same
+     * placement. By default, the seed is derived from the cluster's id.
+     */
     public Builder seed(long newSeed) {
       seed = newSeed;
       return this;
     }
 
     /**
-     * The options.
+     * Creates the options.
      *
      * @throws IllegalArgumentException if two filters have the same name, a weight is not finite,
-     *     or there are more than 32 filters or scorers
+     *     or there are more than 32 filters or more than 32 scorers
      */
     public PlacementOptions build() {
       Set<String> names = new LinkedHashSet<>();

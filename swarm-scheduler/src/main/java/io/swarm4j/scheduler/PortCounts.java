@@ -4,13 +4,16 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
 import java.util.List;
 
-/** Ports that tasks have open on their node itself, with how many tasks each. */
+/** Counts how many tasks use each host-mode port on one node. */
 final class PortCounts {
   static final int[] NONE = new int[0];
 
   private final IntCounts uses = new IntCounts();
 
-  /** The ports that a task with these published ports opens on its node, as numbers. */
+  /**
+   * Returns the host-mode ports among the given ports, each encoded as an integer that combines
+   * protocol and port number.
+   */
   static int[] of(List<PortSpec> ports) {
     return ports.stream()
         .filter(port -> port.publishMode() == PublishMode.HOST && port.published() != 0)

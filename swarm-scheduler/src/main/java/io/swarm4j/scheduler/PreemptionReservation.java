@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reserves a node during preemption: the scheduler sees it as paused while tasks end there to make
- * room for one of higher priority. Else less important tasks, their own successors among them,
- * would take that room piece by piece, and be ended in turn, for ever.
+ * Reserves a node during preemption, by presenting it to the scheduler as paused until the
+ * preempted tasks have terminated. Otherwise lower-priority tasks, including the replacements of
+ * the preempted tasks, would take the freed capacity bit by bit and be preempted again, in an
+ * endless cycle.
  */
 final class PreemptionReservation {
   private final ClusterModel model;
@@ -26,7 +27,10 @@ final class PreemptionReservation {
     this.model = model;
   }
 
-  /** Tells the model of a change. */
+  /**
+   * Applies a change to the cluster model, and pauses or resumes nodes in the model as preempted
+   * tasks stop.
+   */
   void apply(Change change, State state) {
     if (change.after() instanceof Node node && ending.containsKey(node.id())) {
       model.apply(new Change(change.before(), paused(node)), state);

@@ -2,7 +2,7 @@ package io.swarm4j.scheduler;
 
 import java.util.Objects;
 
-/** How many wanted tasks of one service are on the nodes of each value of an attribute. */
+/** Counts the active tasks of one service by the value of a node attribute, for example by zone. */
 final class Presence {
   private final NodeTable nodes;
   private final IntCounts tasks;
@@ -12,11 +12,14 @@ final class Presence {
   private int total;
   private long seen = -1;
 
-  /** Rises with every change of a count. */
+  /** A counter that increases whenever a task count changes. */
   private long version;
 
   /**
-   * @param tasks wanted tasks of the service by slot
+   * Creates the counts, which are computed by the first call of {@link #refresh}.
+   *
+   * @param tasks the number of the service's active tasks on each node, keyed by {@link NodeTable}
+   *     slot
    */
   Presence(NodeTable nodes, IntCounts tasks, Topology topology) {
     this.nodes = nodes;
@@ -28,7 +31,7 @@ final class Presence {
     return topology;
   }
 
-  /** Follows changes of nodes; to be called before a series of questions. */
+  /** Recomputes the counts if any node has changed. Must be called before a series of queries. */
   void refresh() {
     if (seen == nodes.natureChanges.end()) {
       return;
@@ -47,7 +50,10 @@ final class Presence {
     }
   }
 
-  /** Counts a task in, {@code by} 1, or out, {@code by} -1. */
+  /**
+   * Adjusts the count for a node's attribute value by 1 for an added task, or by -1 for a removed
+   * task.
+   */
   void count(int slot, int by) {
     if (seen == nodes.natureChanges.end() && nodes.nodeIn(slot) != null) {
       counts[values[slot]] += by;
@@ -56,17 +62,20 @@ final class Presence {
     }
   }
 
-  /** Tasks on the nodes that share the value of this one. */
+  /**
+   * Returns the number of the service's tasks on all nodes that have the same attribute value as
+   * the given node.
+   */
   int around(int slot) {
     return counts[values[slot]];
   }
 
-  /** The number of the value that a node shares with those around it. */
+  /** Returns the number that identifies the attribute value of a node. */
   int valueOf(int slot) {
     return values[slot];
   }
 
-  /** What a node shares with those around it, in words. */
+  /** Describes the attribute value of a node for messages, such as {@code node.labels.zone=a}. */
   String place(int slot) {
     return topology.describe(Objects.requireNonNull(nodes.nodeIn(slot)));
   }
@@ -79,7 +88,10 @@ final class Presence {
     return version;
   }
 
-  /** The least count among some values; 0 if there is none. */
+  /**
+   * Returns the lowest task count among the attribute values in the bit set {@code among}, or 0 if
+   * the set is empty.
+   */
   int least(long[] among) {
     int least = Integer.MAX_VALUE;
     for (int value = 0; value < counts.length; value++) {
@@ -90,7 +102,10 @@ final class Presence {
     return least == Integer.MAX_VALUE ? 0 : least;
   }
 
-  /** The values of some nodes as bits. */
+  /**
+   * Returns the bit set of the attribute values that occur on the nodes in the bit set {@code
+   * positions}.
+   */
   long[] valuesOf(long[] positions) {
     long[] found = new long[Bits.words(Math.max(1, counts.length))];
     for (int word = 0; word < positions.length; word++) {

@@ -21,21 +21,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gate that a task of a scope passes before it gets a node, whatever has made the task.
+ * Enforces the quota of a scope before a task is assigned to a node, regardless of how the task was
+ * created.
  *
- * <p>A task that does not fit gets {@link Reason.Quota}, which takes it out of the scheduler's
- * queues until this gate clears the reason. Usage is counted anew from the state in each round.
+ * <p>A task that does not fit gets the reason {@link Reason.Quota}, which removes it from the
+ * scheduler's queues until this class clears the reason. Usage is recomputed from the state in each
+ * scheduling round.
  */
 final class QuotaGate {
-  /** By scope, the tasks that wait for its quota, longest first. */
+  /**
+   * The tasks that are waiting for quota, by scope and in the order in which they started to wait.
+   */
   private final Map<String, Set<TaskId>> waiting = new LinkedHashMap<>();
 
-  /** The scopes among those in which something has changed. */
+  /**
+   * The scopes whose waiting tasks must be checked again, because the scope's objects or the nodes
+   * have changed.
+   */
   private final Set<String> changed = new LinkedHashSet<>();
 
   private final Map<String, ScopeUsage> usages = new HashMap<>();
 
-  /** By scope, the tasks that have ended in this turn, as they were before. */
+  /**
+   * The tasks that terminated in the current transaction, by scope, in the state that they had
+   * before.
+   */
   private final Map<String, List<Task>> justEnded = new LinkedHashMap<>();
 
   private long turn;
@@ -55,7 +65,10 @@ final class QuotaGate {
     waiting.computeIfAbsent(task.scope(), any -> new LinkedHashSet<>()).add(task.id());
   }
 
-  /** Begins a round. */
+  /**
+   * Starts a scheduling round. Discards the cached usage, and records which scopes the changes
+   * affect.
+   */
   void follow(List<Change> changes, State state) {
     usages.clear();
     if (turn != state.revision()) {
@@ -82,10 +95,10 @@ final class QuotaGate {
   }
 
   /**
-   * Ends a round: returns to the scheduler the waiting tasks that fit now. They come last, so that
-   * they do not take the room of a task that is being replaced.
+   * Ends a scheduling round by returning the waiting tasks that now fit to the scheduler. They are
+   * handled last, so that they do not take the quota of a task that is being replaced.
    *
-   * @return false if another turn is needed
+   * @return false if another transaction is needed to finish
    */
   boolean release(Transaction tx) {
     for (Iterator<String> scopes = changed.iterator(); scopes.hasNext(); scopes.remove()) {
@@ -121,7 +134,10 @@ final class QuotaGate {
     return true;
   }
 
-  /** Whether a task may get a node now; if not, it is made to wait. */
+  /**
+   * Checks whether a task fits into the quota of its scope. If not, records the reason in the
+   * task's status and makes the task wait.
+   */
   boolean admits(Task task, Transaction tx) {
     Reason.Quota refusal = task.scope().isEmpty() ? null : usage(task, tx).refusal(task);
     if (refusal != null) {
@@ -131,7 +147,7 @@ final class QuotaGate {
     return refusal == null;
   }
 
-  /** A task that was admitted has got a node. */
+  /** Adds a task that was just assigned to a node to the usage of its scope. */
   void placed(Task task, Transaction tx) {
     if (!task.scope().isEmpty()) {
       usage(task, tx).add(task);

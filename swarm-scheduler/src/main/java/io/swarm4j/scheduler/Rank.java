@@ -1,11 +1,12 @@
 package io.swarm4j.scheduler;
 
 /**
- * The order of spreading as one long, lower comes first: recent failures if there are many, tasks
- * of the service, tasks in all, and the position, which is as good as drawn by lot.
+ * Packs the sort key of the spread strategy into one {@code long}, where a lower value is better.
+ * In order of significance, the key consists of a node's recent failures if there are many, its
+ * tasks of the service, its total tasks, and its pseudo-random position.
  */
 final class Rank {
-  /** Largest number of tasks on one node, and of nodes, that is told apart. */
+  /** The largest task count or node position that a rank can represent. */
   static final int MAX_COUNT = (1 << 19) - 1;
 
   static final int MAX_FAILURES = 63;

@@ -7,12 +7,13 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Places tasks by any order of nodes, below a tree of spread preferences.
+ * Selects nodes in the order of a {@link NodeOrder}, while honoring the service's spread
+ * preferences.
  *
- * <p>Each task goes to the branch with the fewest tasks of the service, level by level, and there
- * to the best node. Branches that are equal compare by the best node that each has to offer; a
- * branch without any is out. Only the branches and the node that took the last task are weighed
- * again.
+ * <p>The preferences form a tree with one level for each preference. At each level, a task goes to
+ * the branch with the fewest tasks of the service, and in the leaf it goes to the best node. Ties
+ * between branches are broken by their best nodes, and a branch without an eligible node is
+ * skipped. After a placement, only the chosen node and its branches are ranked again.
  */
 final class RankedFill implements NodeSelector {
   private final ClusterModel model;
@@ -31,7 +32,7 @@ final class RankedFill implements NodeSelector {
     this.root = new Branch(topology.isEmpty());
   }
 
-  /** With all nodes. */
+  /** Initializes the selector with all nodes as candidates. */
   RankedFill begin() {
     long[] nature = group.nature.set.bits();
     for (int position = 0; position < nodes.slotAt.length; position++) {
@@ -42,7 +43,10 @@ final class RankedFill implements NodeSelector {
     return ready();
   }
 
-  /** With these nodes only. */
+  /**
+   * Initializes the selector with only the first {@code count} entries of {@code slots} as
+   * candidates.
+   */
   RankedFill begin(int[] slots, int count) {
     for (int i = 0; i < count; i++) {
       if (group.nature.set.has(slots[i])) {
@@ -70,7 +74,10 @@ final class RankedFill implements NodeSelector {
     }
   }
 
-  /** Tasks of the service count in their branch wherever they are, on nodes that are full too. */
+  /**
+   * Adds the existing tasks of the service to the counts of their branches, including tasks on
+   * nodes that cannot take another task.
+   */
   private void countPresent() {
     IntCounts counts = group.service.counts;
     for (int place = 0; place < counts.places(); place++) {
@@ -92,7 +99,10 @@ final class RankedFill implements NodeSelector {
     return root.isEmpty() ? -1 : root.take();
   }
 
-  /** Nodes with the same values of the labels so far; compares by which shall get the next task. */
+  /**
+   * The nodes that share their values for the spread preferences down to this level. Branches are
+   * ordered by which should receive the next task.
+   */
   private final class Branch implements Comparable<Branch> {
     private final boolean isLeaf;
     private final Map<Integer, Branch> children = new HashMap<>();
@@ -120,7 +130,7 @@ final class RankedFill implements NodeSelector {
       nodes.order();
     }
 
-    /** Gives the best node one more task. */
+    /** Reserves room for one task on the best node of this branch, and returns that node's slot. */
     int take() {
       tasks++;
       if (!isLeaf) {

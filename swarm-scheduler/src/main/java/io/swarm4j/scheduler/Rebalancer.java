@@ -26,28 +26,34 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the rebalancing that the swarm's state asks for: moves tasks until no move would gain
- * anything, and stops when one that has moved fails.
+ * Performs the rebalancing that is recorded in the cluster's state. It moves tasks until no move
+ * improves the balance, and stops early if a moved task fails. If automatic rebalancing is enabled,
+ * it also starts a rebalancing when a node becomes available.
  */
 public final class Rebalancer implements Reconciler {
   private final RestartSupervisor restarts;
   private final PlacementOptions options;
 
-  /** Tasks that were told to move and have not made way yet. */
+  /** The tasks that are queued for a move or being moved, and have not been ordered to stop yet. */
   private final Set<TaskId> leaving = new HashSet<>();
 
-  /** Their successors that do not do their work yet. */
+  /** The new tasks of the moves in progress that are not ready yet. */
   private final Set<TaskId> arriving = new HashSet<>();
 
-  /** Tasks whose move came to nothing. */
+  /**
+   * The tasks whose move was rejected or cancelled. They are not tried again in this rebalancing.
+   */
   private final Set<TaskId> settled = new HashSet<>();
 
   private boolean active;
 
-  /** Whether nothing is left but services whose roll-out is under way. */
+  /** Whether the rebalancing has no moves left, and is only waiting for roll-outs to finish. */
   private boolean waits;
 
-  /** Moves tasks by means of {@code restarts}. */
+  /**
+   * Creates a rebalancer that moves tasks through {@code restarts}, and chooses their nodes
+   * according to {@code options}.
+   */
   public Rebalancer(RestartSupervisor restarts, PlacementOptions options) {
     this.restarts = restarts;
     this.options = options;
@@ -61,7 +67,8 @@ public final class Rebalancer implements Reconciler {
       tx.tasks().stream()
           .filter(task -> isMovedBy(present, task) && isArriving(task))
           .forEach(task -> arriving.add(task.id()));
-      active = !arriving.isEmpty(); // what an earlier leader has begun comes first
+      // Let the moves of an earlier leader finish before planning new moves.
+      active = !arriving.isEmpty();
     }
   }
 
@@ -69,7 +76,7 @@ public final class Rebalancer implements Reconciler {
     return task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isReady();
   }
 
-  /** Whether a task was made by this rebalancing, and not by an earlier one. */
+  /** Checks whether a task was created by the given rebalancing, and not by an earlier one. */
   private static boolean isMovedBy(Rebalancing present, Task task) {
     Takeover takeover = task.takeover();
     return takeover != null
@@ -125,7 +132,10 @@ public final class Rebalancer implements Reconciler {
     return leaving.isEmpty() && arriving.isEmpty() && (dropped || (!waits && !changes.isEmpty()));
   }
 
-  /** Whether a task stays although it was told to move: something else was decided meanwhile. */
+  /**
+   * Checks whether the move of a task has been cancelled, and if so, excludes the task from further
+   * moves.
+   */
   private boolean cameToNothing(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     boolean stays = task == null || !restarts.isMoving(tx, task);
@@ -135,7 +145,7 @@ public final class Rebalancer implements Reconciler {
     return stays;
   }
 
-  /** Whether a node takes tasks from now on. */
+  /** Checks whether a change makes a node available for new tasks. */
   private static boolean isNewPlace(Change change) {
     return change.after() instanceof Node after
         && after.isSchedulable()
@@ -143,7 +153,8 @@ public final class Rebalancer implements Reconciler {
   }
 
   /**
-   * Whether a task is ready now that could not move in the last rebalancing, as it was starting.
+   * Checks whether a change makes a task ready that the last rebalancing had to skip because the
+   * task was still starting.
    */
   private static boolean wasPassedOver(Change change, @Nullable Rebalancing last) {
     Instant ended = last == null || !last.message().isEmpty() ? null : last.ended();
@@ -158,10 +169,10 @@ public final class Rebalancer implements Reconciler {
   }
 
   /**
-   * Follows a task that moves.
+   * Updates the moves in progress for a changed task.
    *
-   * @param isMoved whether it was made by this rebalancing, in the place of another one
-   * @return 1 when it has arrived
+   * @param isMoved whether this rebalancing created the task as the successor of another task
+   * @return 1 if the change completes a move, and 0 otherwise
    */
   private int follow(Change change, Task task, boolean isMoved, Transaction tx) {
     boolean over = change.after() == null || !task.isDesiredAlive();
@@ -207,7 +218,10 @@ public final class Rebalancer implements Reconciler {
     (begun ? leaving : settled).add(move.task());
   }
 
-  /** Begins with the moves that are left, or ends the rebalancing if there are none. */
+  /**
+   * Starts the next batch of moves. Ends the rebalancing if no move is left and no service is being
+   * rolled out.
+   */
   private void next(Transaction tx, Rebalancing present, int moved) {
     List<Move> moves;
     do {

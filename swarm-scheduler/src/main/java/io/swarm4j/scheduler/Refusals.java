@@ -7,7 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How many nodes each filter was the first to refuse. */
+/**
+ * Counts how many nodes each filter has rejected. A node is counted only for the first filter that
+ * rejects it.
+ */
 final class Refusals {
   private static final String NO_NODE = "no suitable node";
 
@@ -19,14 +22,20 @@ final class Refusals {
     this.counts = new int[checks.count()];
   }
 
-  /** Counts a node in, {@code by} 1, or out, {@code by} -1, unless it passed or does not exist. */
+  /**
+   * Adds {@code by}, which is 1 or -1, to the count of a filter. Does nothing if the node passed or
+   * does not exist.
+   */
   void count(int check, int by) {
     if (check >= 0) {
       counts[check] += by;
     }
   }
 
-  /** As data, most first; filters with equal numbers in the order in which they are asked. */
+  /**
+   * Returns the counts as a structured reason, with the highest count first. Filters with equal
+   * counts are ordered by check number.
+   */
   Reason.NoSuitableNode reason() {
     List<FilterVerdict> verdicts = new ArrayList<>();
     for (int check = 0; check < counts.length; check++) {
@@ -40,12 +49,12 @@ final class Refusals {
     return new Reason.NoSuitableNode(verdicts);
   }
 
-  /** Docker's text for tasks that any node would do for. */
+  /** Returns Docker's message for an unschedulable task that is not bound to a node. */
   static String text(Reason.NoSuitableNode reason) {
     return reason.verdicts().isEmpty() ? NO_NODE : NO_NODE + " (" + bareText(reason) + ")";
   }
 
-  /** Docker's text for tasks that are bound to a node. */
+  /** Returns Docker's message for a task that its preassigned node rejects. */
   static String bareText(Reason.NoSuitableNode reason) {
     return reason.verdicts().stream().map(FilterVerdict::text).collect(Collectors.joining("; "));
   }

@@ -6,17 +6,26 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
-/** Collects what would make single nodes take a task, and keeps the smallest changes. */
+/**
+ * Collects the changes that would let a rejected node accept a task, and selects the smallest of
+ * them.
+ */
 final class Remedies {
   private static final int MAX_COUNT = 3;
 
-  /** The best for each set of filters, as bits, so that not all are of one kind. */
+  /**
+   * The cheapest remedy for each combination of rejecting filters, keyed by a bit mask of check
+   * numbers. Keeping one remedy for each combination makes the suggestions varied.
+   */
   private final Map<Long, Candidate> best = new HashMap<>();
 
   private record Candidate(int cost, Subject subject, List<String> changes)
       implements Comparable<Candidate> {
 
-    /** By cost, then by what to do, so that the order of nodes does not matter. */
+    /**
+     * Orders remedies by cost and then by text, so that the result does not depend on the order of
+     * the nodes.
+     */
     @Override
     public int compareTo(Candidate other) {
       int order = Integer.compare(cost, other.cost);
@@ -31,7 +40,7 @@ final class Remedies {
     }
   }
 
-  /** Notes all that is to be settled on one node. */
+  /** Considers the remedy that resolves all the findings against one node. */
   void add(Objections objections) {
     int cost = 0;
     long kinds = 0;
@@ -50,7 +59,7 @@ final class Remedies {
     }
   }
 
-  /** The smallest first. */
+  /** Returns up to three remedies, cheapest first. */
   List<Remedy> smallest() {
     return best.values().stream()
         .sorted()

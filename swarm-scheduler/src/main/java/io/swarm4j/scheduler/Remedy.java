@@ -1,20 +1,22 @@
 package io.swarm4j.scheduler;
 
 /**
- * A change that would give a waiting task a place.
+ * A change that would allow a waiting task to be scheduled.
  *
- * @param subject what is to be changed
- * @param text what to do, for users
+ * @param subject the kind of object that must be changed
+ * @param text a description of the change for users
  */
 public record Remedy(Subject subject, String text) {
 
-  /** What a remedy changes. */
+  /** The kind of object that a remedy changes. */
   public enum Subject {
-    /** The spec of the service. */
+    /** The remedy changes the spec of the service. */
     SPEC,
-    /** A label or the availability of a node. */
+    /** The remedy changes a label or the availability of a node. */
     NODE,
-    /** What the swarm consists of or runs. */
+    /**
+     * The remedy changes the swarm itself, for example by adding a node or running another service.
+     */
     SWARM
   }
 }

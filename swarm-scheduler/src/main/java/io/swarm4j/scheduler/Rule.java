@@ -7,15 +7,24 @@ import io.swarm4j.scheduler.Remedy.Subject;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that the tasks of a group must or would like to have, towards other tasks mostly. */
+/**
+ * One affinity, topology or preference rule for the tasks of a group. A rule is either required or
+ * soft. A soft rule has a weight, and only influences the ranking of nodes.
+ */
 abstract class Rule {
-  /** Weight of a wish that restores what must hold for another service. */
+  /**
+   * The weight of a soft rule that places a task so that another service's required affinity holds
+   * again. It is higher than any weight that users can set.
+   */
   static final int URGENT = 1000;
 
-  /** The number of the filter that it is part of, where it must hold. */
+  /**
+   * The number of the filter in {@link Checks} under which a violation of a required rule is
+   * reported.
+   */
   final int check;
 
-  /** How much it counts as a wish, 0 if it must hold. */
+  /** The weight of a soft rule, or 0 if the rule is required. */
   final int weight;
 
   private Rule(int check, int weight) {
@@ -23,35 +32,39 @@ abstract class Rule {
     this.weight = weight;
   }
 
-  /** Whether it would hold for one more task of the group on a node. */
+  /** Checks whether this rule would hold if one more task of the group were placed on a node. */
   abstract boolean holds(int slot);
 
-  /** Follows changes of nodes; to be called before a series of questions. */
+  /** Updates cached data after nodes have changed. Must be called before a series of queries. */
   void refresh() {}
 
   /**
-   * Whether a task that is placed changes the answer for other nodes, too; after {@link #refresh}.
+   * Checks whether placing a task on one node can change this rule's result for other nodes. Call
+   * {@link #refresh} first.
    */
   boolean isShared() {
     return false;
   }
 
-  /** The attribute whose values make the difference; only for shared rules. */
+  /**
+   * Returns the node attribute that this rule groups nodes by. Supported only if {@link #isShared}
+   * is true.
+   */
   Topology topology() {
     throw new IllegalStateException("not shared");
   }
 
-  /** Why a node is refused, and what would change that; only for what must hold. */
+  /** Returns why this rule rejects a node, and a remedy. Supported only for required rules. */
   Finding finding(int slot) {
     throw new IllegalStateException("never refuses");
   }
 
-  /** Nodes with the same number have the same finding. */
+  /** Returns a cache key for {@link #finding}. Nodes with the same key have the same finding. */
   int place(int slot) {
     throw new IllegalStateException("never refuses");
   }
 
-  /** Beside tasks of a service. */
+  /** An affinity rule, which places tasks near the tasks of a service. */
   static final class Near extends Rule {
     private final String service;
     private final Presence there;
@@ -59,8 +72,11 @@ abstract class Rule {
     private final @Nullable AffinityGroup affinityGroup;
 
     /**
-     * @param affinityGroup services that have to be near each other, if the group and the service
-     *     are; null if the group waits for the service
+     * Creates the rule.
+     *
+     * @param affinityGroup the services that must all run near each other, if this service and the
+     *     target service belong to such a cycle; null if the tasks must wait until the target
+     *     service has a task
      */
     Near(
         int weight,
@@ -125,7 +141,7 @@ abstract class Rule {
     }
   }
 
-  /** Not beside tasks of a service. */
+  /** An anti-affinity rule, which keeps tasks away from the tasks of a service. */
   static final class Apart extends Rule {
     private final String service;
     private final Presence there;
@@ -174,7 +190,10 @@ abstract class Rule {
     }
   }
 
-  /** Beside tasks of a service that have to be near a task of the group's and are not. */
+  /**
+   * A soft rule that prefers locations where another service's tasks want to be near this service,
+   * but no task of this service is present.
+   */
   static final class Missed extends Rule {
     private final Presence waiting;
     private final Presence own;
@@ -207,7 +226,10 @@ abstract class Rule {
     }
   }
 
-  /** A limit for the tasks on the nodes of one value. */
+  /**
+   * A topology rule, which limits the number or the skew of tasks for each value of a node
+   * attribute.
+   */
   static final class Limit extends Rule {
     private final TopologyLimit limit;
     private final TaskGroup group;
@@ -295,7 +317,7 @@ abstract class Rule {
     }
   }
 
-  /** A condition on the node. */
+  /** A soft constraint, which prefers nodes that match a condition. */
   static final class Wish extends Rule {
     private final SoftConstraint wish;
     private final NodeTable nodes;

@@ -17,8 +17,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which services have rules for which others, by scope and name. A change touches only the groups
- * that it concerns, so its cost does not depend on how many other services have rules.
+ * Indexes which services have affinity rules about which other services, by scope and name, and
+ * builds the {@link Rules} of each task group.
+ *
+ * <p>Rules are built lazily, and a change invalidates only the groups that it affects. The cost of
+ * a change therefore does not depend on how many other services have rules. This class belongs to
+ * one {@link ClusterModel} and is not thread-safe.
  */
 final class RuleBook {
   private final ClusterModel model;
@@ -26,10 +30,13 @@ final class RuleBook {
   private final Function<String, Topology> topologies;
   private final ClusterModel.Listener listener;
 
-  /** The groups of the services with a name, oldest first. */
+  /** The task groups of each service, keyed by scope and service name, oldest group first. */
   private final Map<String, List<TaskGroup>> named = new HashMap<>();
 
-  /** The groups whose rules mention a name. */
+  /**
+   * The task groups whose affinity rules refer to a service, keyed by that service's scope and
+   * name.
+   */
   private final Map<String, Set<TaskGroup>> interested = new HashMap<>();
 
   private int ruled;
@@ -45,7 +52,7 @@ final class RuleBook {
     this.listener = listener;
   }
 
-  /** Whether there is no rule at all, as in most swarms. */
+  /** Checks whether no task group has any rule, which is the case in most swarms. */
   boolean isEmpty() {
     return ruled == 0;
   }
@@ -60,7 +67,8 @@ final class RuleBook {
       interested.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(group);
       for (TaskGroup target : named(other)) {
         target.rulesEdition++;
-        if (group.service.counts.size() > 0) { // else the rule has no effect until a task is placed
+        // A rule has no effect on other services until its own service has a placed task.
+        if (group.service.counts.size() > 0) {
           listener.rulesChanged(target);
         }
       }
@@ -88,9 +96,9 @@ final class RuleBook {
   }
 
   /**
-   * Invalidates the rules towards the service of a group that came or went.
+   * Invalidates the rules that refer to the service of a group that was added or removed.
    *
-   * @param before the service that had its name until now
+   * @param before the service to which the name referred before the change, or null
    */
   private void invalidateTowards(TaskGroup group, @Nullable ServiceUsage before) {
     String name = nameOf(group);
@@ -108,7 +116,10 @@ final class RuleBook {
     listener.rulesChanged(group);
   }
 
-  /** Names all groups whose rules may depend on where the tasks of a service are. */
+  /**
+   * Passes each group whose rules may depend on the location of a service's tasks to {@code
+   * receiver}. A group may be passed more than once.
+   */
   void forEachConcerned(ServiceUsage service, Consumer<TaskGroup> receiver) {
     for (TaskGroup group : service.groups) {
       receiver.accept(group);
@@ -128,7 +139,10 @@ final class RuleBook {
     return interested.getOrDefault(name, Set.of());
   }
 
-  /** The service with a name; the newer one while the tasks of a removed one still end. */
+  /**
+   * Returns the service with the given name, or null if it has no task group. If a removed service
+   * with the same name still has tasks, returns the newer service.
+   */
   private @Nullable ServiceUsage service(String name) {
     List<TaskGroup> groups = named(name);
     return groups.isEmpty() ? null : groups.get(groups.size() - 1).service;
@@ -157,13 +171,16 @@ final class RuleBook {
     return names;
   }
 
-  /** What a name means where a group uses it. */
+  /** Returns the index key for a service name in the scope of the given group. */
   private static String key(TaskGroup group, String name) {
     String lowerCase = name.toLowerCase(Locale.ROOT);
     return group.scope.isEmpty() ? lowerCase : group.scope + "/" + lowerCase;
   }
 
-  /** The rules for a group; null if there are none. */
+  /**
+   * Builds the rules for a group from its own spec and from the rules of other services that refer
+   * to it. Returns null if there are no rules.
+   */
   @Nullable Rules rulesFor(TaskGroup group) {
     String name = nameOf(group);
     Placement placement = group.spec.task().placement();
@@ -193,7 +210,8 @@ final class RuleBook {
                     new Rule.Limit(
                         limit, group, nodes, presence(group.service, limit.attribute()))));
     placement.wishes().forEach(wish -> rules.add(new Rule.Wish(wish, nodes)));
-    Set<List<Object>> known = new HashSet<>(); // old and new tasks may have the same rule
+    // Skip duplicates, because two spec versions of a service can have the same rule.
+    Set<List<Object>> known = new HashSet<>();
     for (TaskGroup other : others) {
       if (other.service != group.service) {
         involved.add(other.service);
@@ -216,7 +234,8 @@ final class RuleBook {
               affinity.weight(), affinity.service(), presence(other, affinity.attribute()), isOwn);
     }
     ServiceUsage target =
-        other == null ? new ServiceUsage(group.service.id, nodes) : other; // no task of it yet
+        // An empty placeholder represents a target service that has no task yet.
+        other == null ? new ServiceUsage(group.service.id, nodes) : other;
     AffinityGroup affinityGroup =
         affinity.isRequired() && other != null && cycle.contains(other)
             ? affinityGroup(group, affinity.attribute(), cycle)
@@ -253,7 +272,10 @@ final class RuleBook {
     return service.presence(topologies.apply(attribute));
   }
 
-  /** Services that a group must be near and that must be near it, be it by way of others. */
+  /**
+   * Returns the services that form a cycle of required affinities with the group's service,
+   * directly or through other services.
+   */
   private Set<ServiceUsage> cycleOf(TaskGroup group) {
     String name = nameOf(group);
     Set<String> followers =
@@ -266,7 +288,10 @@ final class RuleBook {
     return cycle;
   }
 
-  /** The names of the services that must be near a service, be it by way of others. */
+  /**
+   * Returns the names of the services that must run near the named service, directly or through
+   * other services.
+   */
   private Set<String> nearTo(String name) {
     Set<String> found = new LinkedHashSet<>();
     List<String> open = new ArrayList<>(List.of(name));
@@ -285,7 +310,9 @@ final class RuleBook {
     return found;
   }
 
-  /** Services that the tasks of a service must be near, be it by way of others. */
+  /**
+   * Returns the services that the given service must run near, directly or through other services.
+   */
   private Set<ServiceUsage> nearBy(ServiceUsage service) {
     Set<ServiceUsage> found = new LinkedHashSet<>();
     List<ServiceUsage> open = new ArrayList<>(List.of(service));

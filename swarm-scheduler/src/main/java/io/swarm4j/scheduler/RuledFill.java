@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Places tasks that have rules towards other tasks.
+ * Selects nodes for tasks that have affinity, topology or preference rules.
  *
- * <p>Nodes with equal values of all attributes that the rules and spread preferences are about make
- * up a cell: what the placed tasks change beyond their own node, they change for whole cells. Hence
- * a task costs one look at each cell and one at the node that took the last one.
+ * <p>Nodes that have equal values for all attributes of the rules and spread preferences form a
+ * <em>cell</em>. Apart from its own node, a placed task affects all nodes of a cell equally. Each
+ * placement therefore evaluates every cell once, and ranks only the chosen node again.
  */
 final class RuledFill implements NodeSelector {
   private final ClusterModel model;
@@ -67,7 +67,10 @@ final class RuledFill implements NodeSelector {
     return List.of(values);
   }
 
-  /** Tasks of the service count in their branch wherever they are, on nodes that are full too. */
+  /**
+   * Adds the existing tasks of the service to the counts of their branches, including tasks on
+   * nodes that cannot take another task.
+   */
   private void countPresent(List<int[]> attributes, Map<List<Integer>, Branch> branches) {
     IntCounts counts = group.service.counts;
     for (int place = 0; depths > 0 && place < counts.places(); place++) {
@@ -119,7 +122,10 @@ final class RuledFill implements NodeSelector {
     return slot;
   }
 
-  /** Nodes that share the verdicts of all shared rules, below the branches of the preferences. */
+  /**
+   * A set of nodes that have the same values for all spread preferences, and the same results for
+   * all rules that span several nodes.
+   */
   private static final class Cell {
     private final NodeHeap nodes;
     private final Branch[] branches;
@@ -130,7 +136,10 @@ final class RuledFill implements NodeSelector {
     }
   }
 
-  /** Nodes with equal values of the first preferences. */
+  /**
+   * The task count of the nodes that share their values for the spread preferences down to one
+   * level.
+   */
   private static final class Branch {
     private int tasks;
   }

@@ -8,13 +8,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All rules for the tasks of one group: those of its spec, and what other services want of it.
+ * All placement rules that apply to one task group. They come from the group's own spec, and from
+ * the rules of other services that refer to it.
  *
- * <p>Rules are told apart by how far a task that is placed reaches: most change at its own node
- * only, the shared ones for all nodes with the same value of an attribute, or for all nodes.
+ * <p>A rule is <em>node-local</em> if placing a task changes its result only for that task's node.
+ * It is <em>shared</em> if the result can also change for the nodes with the same attribute value,
+ * or for all nodes.
  */
 final class Rules {
-  /** Whether the group and other services must be near each other, and so need room together. */
+  /**
+   * Whether the group's service and other services must all run near each other, and therefore need
+   * room together.
+   */
   final boolean inAffinityGroup;
 
   private final List<Rule> all;
@@ -25,7 +30,9 @@ final class Rules {
   private final List<Rule> sharedWishes = new ArrayList<>();
 
   /**
-   * @param involved the services whose tasks matter
+   * Creates the set of rules.
+   *
+   * @param involved the services whose tasks affect the results of these rules
    */
   Rules(List<Rule> all, List<ServiceUsage> involved, boolean inAffinityGroup) {
     this.inAffinityGroup = inAffinityGroup;
@@ -33,7 +40,10 @@ final class Rules {
     this.involved = involved;
   }
 
-  /** Follows changes of nodes, and sorts the rules; to be called before a series of questions. */
+  /**
+   * Updates the rules after nodes have changed, and classifies them as required or soft, and as
+   * node-local or shared. Must be called before a series of queries.
+   */
   void refresh() {
     musts.clear();
     wishes.clear();
@@ -49,7 +59,10 @@ final class Rules {
     }
   }
 
-  /** A number that changes whenever a task that matters comes or goes. */
+  /**
+   * Returns a counter that changes whenever a task of an involved service is placed or ordered to
+   * stop.
+   */
   long moves() {
     long moves = 0;
     for (ServiceUsage service : involved) {
@@ -58,7 +71,7 @@ final class Rules {
     return moves;
   }
 
-  /** The attributes whose values share the answers of shared rules. */
+  /** Returns the node attributes by which the shared rules group nodes. */
   Set<Topology> cells() {
     Set<Topology> cells = new LinkedHashSet<>();
     sharedMusts.forEach(rule -> cells.add(rule.topology()));
@@ -66,12 +79,18 @@ final class Rules {
     return cells;
   }
 
-  /** Whether the rules allow a node that are a matter of the node alone. */
+  /**
+   * Checks whether a node satisfies all required rules whose result no placement on another node
+   * can change.
+   */
   boolean allowNode(int slot) {
     return allow(musts, slot);
   }
 
-  /** Whether the shared rules allow a node, and all others with the same values. */
+  /**
+   * Checks whether a node satisfies all required {@linkplain Rule#isShared shared} rules. The
+   * result also holds for all nodes with the same attribute values.
+   */
   boolean allowCell(int slot) {
     return allow(sharedMusts, slot);
   }
@@ -85,12 +104,18 @@ final class Rules {
     return true;
   }
 
-  /** The weights of all wishes that come true on a node and are a matter of the node alone. */
+  /**
+   * Returns the total weight of the soft rules that a node satisfies, excluding {@linkplain
+   * Rule#isShared shared} rules.
+   */
   int wishesForNode(int slot) {
     return sum(wishes, slot);
   }
 
-  /** The weights of all shared wishes that come true on a node. */
+  /**
+   * Returns the total weight of the soft {@linkplain Rule#isShared shared} rules that a node
+   * satisfies.
+   */
   int wishesForCell(int slot) {
     return sum(sharedWishes, slot);
   }
@@ -104,7 +129,7 @@ final class Rules {
     return sum;
   }
 
-  /** The first rule that refuses a node; null if none does. */
+  /** Returns the first required rule that a node violates, or null if the node violates none. */
   @Nullable Rule firstBroken(int slot) {
     for (Rule rule : all) {
       if (rule.weight == 0 && !rule.holds(slot)) {
@@ -114,7 +139,7 @@ final class Rules {
     return null;
   }
 
-  /** Names all rules that refuse a node. */
+  /** Passes each required rule that a node violates to {@code receiver}. */
   void forEachBroken(int slot, Consumer<Rule> receiver) {
     for (Rule rule : all) {
       if (rule.weight == 0 && !rule.holds(slot)) {

@@ -14,24 +14,29 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each pending task a node, or the reason why there is none.
+ * Assigns each pending task to a node, or records in the task's status why no node is suitable.
  *
- * <p>It acts at once on what is there. A task that finds no node stays pending, and is tried again
- * when a node changes for the better: it comes, becomes ready or active, gets other labels or more
- * resources, or a task makes room on it.
+ * <p>The scheduler places tasks immediately, without waiting to batch them. A task that fits on no
+ * node stays pending. It is tried again when a node joins, becomes ready or active, changes its
+ * labels or gains resources, or when another task frees capacity.
+ *
+ * <p>While this manager is the leader, the scheduler keeps an in-memory model of all nodes and
+ * tasks. The model makes each placement cheap, but must be rebuilt by every new leader. All methods
+ * run on the leader's loop. To compute placements on another thread, use a {@link PlacementEngine}.
  */
 public final class Scheduler implements Reconciler {
   private final PlacementOptions options;
   private @Nullable SchedulingTurns turns;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  /** With Docker's behaviour. */
+  /** Creates a scheduler with {@link PlacementOptions#DEFAULT}, which places tasks like Docker. */
   public Scheduler() {
     this(PlacementOptions.DEFAULT);
   }
 
+  /** Creates a scheduler with the given strategy, filters and scorers. */
   public Scheduler(PlacementOptions options) {
     this.options = options;
   }
@@ -57,7 +62,10 @@ public final class Scheduler implements Reconciler {
     present.work(tx);
   }
 
-  /** Ties are broken by the cluster's id: what was known before it had one counts no more. */
+  /**
+   * Checks whether a change gives the cluster a new id. The scheduler's model must then be rebuilt,
+   * because the id is the default seed for breaking ties.
+   */
   private static boolean isFounding(Change change) {
     return change.latest() instanceof Cluster now
         && !(change.before() instanceof Cluster before && before.id().equals(now.id()));
@@ -69,8 +77,9 @@ public final class Scheduler implements Reconciler {
   }
 
   /**
-   * Finds the tasks whose end would give a waiting one a place; see {@link Preemption.Search}. On
-   * the leader's loop only.
+   * Finds the tasks that must be preempted for a waiting task to fit, as specified by {@link
+   * Preemption.Search#find}. Returns an empty list if this manager is not the leader. Must be
+   * called on the leader's loop.
    */
   public List<Task> findVictims(
       Task task, State state, Predicate<List<Task>> mayEnd, Preemption.Priority priority) {
@@ -79,8 +88,8 @@ public final class Scheduler implements Reconciler {
   }
 
   /**
-   * Asks all filters about all nodes for one task, as if it were to be placed now. On the leader's
-   * loop only; elsewhere use {@link PlacementEngine#explain}.
+   * Explains for each node whether it could run a task now, by running all filters on it. Must be
+   * called on the leader's loop. On other threads, use {@link PlacementEngine#explain}.
    *
    * @throws IllegalArgumentException if the task's spec is not in {@code state}
    */

@@ -7,21 +7,26 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.TaskWaits;
 import org.jspecify.annotations.Nullable;
 
-/** The scheduling state of a task, in the order of its lifecycle. */
+/**
+ * The states of a task from the scheduler's point of view, as integer constants in lifecycle order.
+ */
 final class SchedulingState {
-  /** Nothing: not allocated yet, held by its quota, ended, or not wanted before it was placed. */
+  /**
+   * The scheduler ignores the task, because it has no addresses yet, is waiting for quota, has
+   * terminated, or was stopped before it was placed.
+   */
   static final int NONE = 0;
 
-  /** Waits for a node. */
+  /** The task is waiting for a node. */
   static final int WAITING = 1;
 
-  /** Has a node since it was made, and waits for it to be confirmed. */
+  /** The task has a preassigned node, which the scheduler has yet to confirm. */
   static final int BOUND = 2;
 
-  /** Holds its node and is wanted. */
+  /** The task is assigned to a node and should be running. */
   static final int ACTIVE = 3;
 
-  /** Holds its node still, but is to end. */
+  /** The task has been ordered to stop, but still holds resources on its node. */
   static final int PASSIVE = 4;
 
   private static final int KIND_BITS = 3;
@@ -42,14 +47,16 @@ final class SchedulingState {
     return task.isDesiredAlive() ? ACTIVE : PASSIVE;
   }
 
-  /** The node that a task was made for; null if any would do. */
+  /**
+   * Returns the only node on which a task may run, or null if the scheduler can choose any node.
+   */
   static @Nullable NodeId boundTo(Task task) {
     boolean isBound =
         task.slot() instanceof SlotKey.OnNode || !task.state().isAfter(TaskState.PENDING);
     return isBound ? task.nodeId() : null;
   }
 
-  /** A standing and the slot that it refers to, in one number. */
+  /** Packs a scheduling state and a {@link NodeTable} slot into one integer. */
   static int code(int standing, int slot) {
     return slot << KIND_BITS | standing;
   }

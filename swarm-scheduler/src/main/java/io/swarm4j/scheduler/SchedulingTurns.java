@@ -22,15 +22,19 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The scheduler's work during one term of leadership. */
+/**
+ * Holds the scheduler's state for one term of leadership, and performs the scheduling work in each
+ * transaction.
+ */
 final class SchedulingTurns {
   private static final String ASSIGNED = "scheduler assigned task to node";
   private static final String CONFIRMED = "scheduler confirmed task can run on preassigned node";
   private static final String PENDING = "pending task scheduling";
 
   /**
-   * Tasks that are read at once before they are placed one by one: in a large swarm each is a chain
-   * of cache misses, and those of several tasks overlap.
+   * The number of tasks that are read in a batch before they are placed one by one. In a large
+   * swarm each read causes a chain of cache misses, and batching lets the misses of several tasks
+   * overlap.
    */
   private static final int READ_AHEAD = 16;
 
@@ -57,7 +61,10 @@ final class SchedulingTurns {
     backlog.recheck();
   }
 
-  /** Does what fits into the transaction; asks for a further turn if something is left. */
+  /**
+   * Confirms preassigned nodes, places waiting tasks, and updates the status of unschedulable tasks
+   * until the transaction is full. Requests another transaction if work remains.
+   */
   void work(Transaction tx) {
 
     backlog.sortBound(id -> priority(tx, id));
@@ -92,7 +99,8 @@ final class SchedulingTurns {
       return;
     }
     int priority = Preemption.priority(tx, task);
-    if (backlog.hasMoreImportantThan(priority)) { // room may have been made for that
+    // Place the more important task first, because other tasks may have been preempted for it.
+    if (backlog.hasMoreImportantThan(priority)) {
       backlog.bound.addFirst(id);
       place(backlog.next(), tx);
       return;
@@ -119,7 +127,10 @@ final class SchedulingTurns {
     }
   }
 
-  /** What keeps a task from all other nodes, if that is its data. */
+  /**
+   * Returns a message prefix that explains that a task is bound to a node by its volume data, or an
+   * empty string if the task has no such data.
+   */
   private static String refusal(TaskGroup group, Task task, NodeId node, Transaction tx) {
     Node home = tx.node(node);
     return group.keepsData && task.slot() instanceof SlotKey.Numbered && home != null
@@ -160,7 +171,7 @@ final class SchedulingTurns {
       }
       int slot = group.keepsData ? takeHome(group, task, tx) : -1;
       if (slot >= 0) {
-        selector = null; // it does not know of this
+        selector = null; // The selector's ranking does not reflect this placement.
       } else {
         selector = selector == null ? fill(waiting, tx.now()) : selector;
         slot = selector.next();
@@ -176,7 +187,10 @@ final class SchedulingTurns {
     backlog.served();
   }
 
-  /** Binds a task that requires a volume which has got its home in this very turn. */
+  /**
+   * Binds a task to the node that its volume data requires, and returns whether it did so. This
+   * covers a volume that was assigned to a node earlier in the same transaction.
+   */
   private static boolean bindsToHome(Task task, Transaction tx) {
     NodeId home = VolumeHomes.onlyHome(tx, task);
     if (home != null) {
@@ -185,7 +199,10 @@ final class SchedulingTurns {
     return home != null;
   }
 
-  /** Takes the node that has the data of a task's slot; -1 if there is none, or it has no room. */
+  /**
+   * Reserves room on the node that has the volume data of a task's slot, and returns that node's
+   * {@link NodeTable} slot. Returns -1 if there is no such node, or a filter rejects it.
+   */
   private int takeHome(TaskGroup group, Task task, Transaction tx) {
     NodeId home = VolumeHomes.home(tx, task);
     int slot = home == null ? -1 : model.nodes.slotOf(home);
@@ -244,7 +261,7 @@ final class SchedulingTurns {
     }
   }
 
-  /** Writes why a task waits, unless it says so already. */
+  /** Records in a task's status why it is pending, unless the status already has that text. */
   private static void explain(
       Task task, String text, Reason.@Nullable NoSuitableNode reason, Transaction tx) {
     TaskStatus status = task.status();

@@ -20,20 +20,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tasks of one scope hold, counted in one state, and whether another task fits.
+ * Computes the resources that the tasks of one scope use in a given state, and checks whether
+ * another task fits into the scope's quota.
  *
- * <p>A task counts from its assignment to its end, unless its node is down. Each slot counts
- * towards the quota with its largest task. The further tasks of a slot, canaries, and tasks of a
- * global service that leave their node use the allowance for updates: with them, the scope may hold
- * twice its quota.
+ * <p>A task counts from its assignment until it terminates, unless its node is down. Each slot
+ * counts towards the quota with its largest task. Additional tasks in a slot, canaries, and global
+ * tasks that are leaving their node use a separate allowance for updates. Including that allowance,
+ * a scope may use twice its quota.
  *
- * <p>A task that has just ended leaves its share to the one that waits in its slot.
+ * <p>The share of a task that has just terminated stays reserved for its pending replacement in the
+ * same slot.
  */
 final class ScopeUsage {
   private final State state;
   private final List<Account> accounts = new ArrayList<>();
 
-  /** Whether a task is ending or uses the allowance. */
+  /** Whether any counted task is stopping or uses the allowance for updates. */
   private boolean isChanging;
 
   private record Slot(ServiceId service, SlotKey key, int iteration) {
@@ -42,7 +44,7 @@ final class ScopeUsage {
     }
   }
 
-  /** One limited resource. */
+  /** The quota and the usage of one resource. */
   private static final class Account {
     final Resource resource;
     final long quota;
@@ -58,8 +60,11 @@ final class ScopeUsage {
   }
 
   /**
-   * @param scope null for one without a quota
-   * @param justEnded its tasks that have held a node until this turn
+   * Computes the usage of a scope.
+   *
+   * @param scope the scope, or null if no quota applies
+   * @param justEnded the scope's tasks that terminated in the current transaction, in the state
+   *     that they had before
    */
   ScopeUsage(State state, @Nullable Scope scope, List<Task> justEnded) {
     this.state = state;
@@ -100,7 +105,7 @@ final class ScopeUsage {
         && !task.state().isBefore(TaskState.ASSIGNED);
   }
 
-  /** Counts a task that gets a node. */
+  /** Adds a task that is being assigned to a node to the usage. */
   void add(Task task) {
     count(task, true);
   }
@@ -123,7 +128,10 @@ final class ScopeUsage {
     }
   }
 
-  /** Why a task does not fit; null if it does. The text stays the same while other tasks change. */
+  /**
+   * Returns the reason why a task does not fit into the quota, or null if it fits. The text does
+   * not include the current usage, so it stays the same when other tasks change.
+   */
   Reason.@Nullable Quota refusal(Task task) {
     boolean extra = isExtra(task);
     for (Account account : accounts) {
@@ -134,7 +142,7 @@ final class ScopeUsage {
             account,
             "has no room for it; scale down or remove other services, or have the quota raised");
       }
-      // A scope whose quota was lowered can still replace its tasks, one at a time.
+      // A scope whose quota was lowered below its usage can still replace its tasks, one at a time.
       boolean isOnlyReplacement = !extra && growth == 0 && !isChanging;
       long more = beyond(account.inherited, task, amount);
       if (more > 0
@@ -161,12 +169,18 @@ final class ScopeUsage {
     return QuotaAmounts.ofTask(state.specOf(task), account.resource);
   }
 
-  /** By how much a task exceeds what its slot has. */
+  /**
+   * Returns the amount by which a task exceeds the share that is recorded for its slot, or 0 if it
+   * does not.
+   */
   private static long beyond(Map<Slot, Long> shares, Task task, long amount) {
     return Math.max(0, amount - shares.getOrDefault(Slot.of(task), 0L));
   }
 
-  /** Whether a task has a slot of its own only for the time of an update. */
+  /**
+   * Checks whether a task's slot exists only during an update. This applies to canaries, and to
+   * global tasks on a node that the service's placement no longer allows.
+   */
   private boolean isExtra(Task task) {
     Service service = accounts.isEmpty() ? null : state.service(task.serviceId());
     if (service == null) {

@@ -6,22 +6,28 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where the wanted tasks of one service are. */
+/**
+ * Tracks how many active tasks one service has on each node. A task is active if it is assigned and
+ * has not been ordered to stop.
+ */
 final class ServiceUsage {
-  /** From one node in so many on, a set of bits is kept beside the counts. */
+  /**
+   * A bit set of the service's nodes is maintained in addition to the counts once the service runs
+   * on at least one in this many nodes.
+   */
   private static final int DENSE = 64;
 
   private static final Presence[] NO_PRESENCES = {};
 
   final ServiceId id;
 
-  /** Wanted tasks by slot. */
+  /** The number of the service's active tasks on each node, keyed by {@link NodeTable} slot. */
   final IntCounts counts = new IntCounts();
 
-  /** Specs of the service that tasks run or wait for. */
+  /** The task groups of the service, one for each spec version that is in use. */
   final List<TaskGroup> groups = new ArrayList<>(1);
 
-  /** Rises when a task is placed or is no longer wanted. */
+  /** A counter that increases whenever a task of the service is placed or ordered to stop. */
   long moves;
 
   private final NodeTable table;
@@ -34,7 +40,10 @@ final class ServiceUsage {
     this.table = table;
   }
 
-  /** Wanted tasks by the values of an attribute; kept up to date from now on. */
+  /**
+   * Returns the service's task counts by the values of a node attribute. The counts are created on
+   * first use and updated from then on.
+   */
   Presence presence(Topology topology) {
     for (Presence presence : presences) {
       if (presence.topology() == topology) {
@@ -74,7 +83,10 @@ final class ServiceUsage {
     }
   }
 
-  /** Takes the nodes with wanted tasks of this service out of {@code candidates}, by position. */
+  /**
+   * Clears the nodes that have active tasks of this service from {@code candidates}, which is a bit
+   * set by node position.
+   */
   void removeFrom(long[] candidates) {
     if (counts.size() < table.slotAt.length / DENSE) {
       present = null;

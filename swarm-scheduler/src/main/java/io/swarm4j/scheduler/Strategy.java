@@ -1,9 +1,15 @@
 package io.swarm4j.scheduler;
 
-/** Which of the nodes that pass all filters comes first. */
+/** Determines which node the scheduler prefers among the nodes that pass all filters. */
 public enum Strategy {
-  /** Fewest tasks of the service, then fewest tasks at all: Docker's only strategy. */
+  /**
+   * Prefers the node with the fewest tasks of the service, and then the node with the fewest tasks
+   * in total. This is the default, and Docker's only strategy.
+   */
   SPREAD,
-  /** The node whose reserved share of CPU or memory is largest, so that others stay empty. */
+  /**
+   * Prefers the node with the largest reserved share of CPU or memory, so that other nodes stay
+   * empty.
+   */
   BIN_PACK
 }

@@ -11,11 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All tasks of one service and spec version: whatever holds for the placement of one of them holds
- * for all.
+ * The tasks of one service and spec version. They all have the same placement requirements, so the
+ * scheduler evaluates those once for the whole group.
  */
 final class TaskGroup {
-  /** The depth of the spread tree; only a spec that an earlier version stored can have more. */
+  /**
+   * The maximum number of spread preferences that are applied. Only a spec that an earlier version
+   * of Swarm4J stored can have more.
+   */
   private static final int MAX_PREFERENCES = 1000;
 
   final ServiceUsage service;
@@ -23,59 +26,71 @@ final class TaskGroup {
   final long version;
   final ServiceSpec spec;
 
-  /** Reserved by each task. */
+  /** The CPU that each task reserves, in nano-CPUs. */
   final long cpu;
 
   final long memory;
   final List<GenericResource> generic;
 
-  /** Opened by each task on its node. */
+  /** The host-mode ports that each task occupies, encoded by {@link PortCounts#of}. */
   final int[] ports;
 
-  /** Most tasks of the service on one node, 0 for no limit. */
+  /** The maximum number of the service's tasks on one node, or 0 for no limit. */
   final int mostPerNode;
 
-  /** Groups with a higher one are served first. */
+  /** The scheduling priority. Groups with a higher priority are placed first. */
   final int priority;
 
   final List<Mount> clusterMounts;
   final List<SpreadPreference> preferences;
 
-  /** Whether tasks leave data on their nodes, so that the next ones are best placed there. */
+  /**
+   * Whether the tasks mount node-local volumes, so that a replacement should run on the node that
+   * has the data.
+   */
   final boolean keepsData;
 
-  /** Users' filters that apply, by their number; {@link Extensions} knows them. */
+  /** The custom filters that apply to this group, as indexes into {@link Extensions#filters}. */
   final Extensions.Choice filters;
 
   final Needs needs;
 
-  /** Nodes that are what the tasks need. */
+  /**
+   * The nodes that meet the group's load-independent requirements, such as constraints and
+   * platform.
+   */
   final NodeSet.Shared nature;
 
-  /** Nodes with enough CPU and memory; null if none is reserved. */
+  /** The nodes with enough free CPU and memory for a task, or null if the tasks reserve neither. */
   final NodeSet.@Nullable Shared room;
 
-  /** Whether a node's room is a matter of CPU and memory alone. */
+  /** Whether CPU and memory alone determine if a node has room for another task of this group. */
   final boolean simple;
 
-  /** Tasks that are accounted or wait. */
+  /** The number of this group's tasks that are waiting for a node or hold resources on one. */
   int users;
 
   @Nullable FailureLog failures;
 
-  /** Rules towards other tasks as of {@link #rulesRead}; null without any. */
+  /**
+   * The cached affinity, topology and preference rules, or null if there are none. {@link
+   * ClusterModel#rulesFor} keeps this field up to date.
+   */
   @Nullable Rules rules;
 
-  /** Rises when a rule for the group comes or goes, or a service that one is about. */
+  /**
+   * A counter that invalidates {@link #rules}. It increases when a rule that affects this group, or
+   * a service that such a rule refers to, is added or removed.
+   */
   long rulesEdition;
 
-  /** The edition that {@link #rules} were made of. */
+  /** The value of {@link #rulesEdition} when {@link #rules} was built. */
   long rulesRead = -1;
 
-  /** Tasks that wait for a node; null if none does. */
+  /** The tasks of this group that are waiting for a node, or null if there are none. */
   @Nullable WaitingTasks waiting;
 
-  /** Where sets of nodes come from that groups share. */
+  /** Provides the node sets that groups with equal requirements share. */
   interface Sets {
     NodeSet.Shared nature(TaskGroup group);
 
@@ -124,7 +139,10 @@ final class TaskGroup {
             && filters.isEmpty();
   }
 
-  /** Whether the end of any task may let a node take these; after its rules were looked up. */
+  /**
+   * Checks whether the termination of any other task could make room for this group's tasks. Call
+   * {@link ClusterModel#rulesFor} first.
+   */
   boolean needsRoom() {
     return !simple || room != null || (rules != null && rules.inAffinityGroup);
   }
@@ -135,7 +153,10 @@ final class TaskGroup {
     }
   }
 
-  /** Recent failures on a node if they are many, else 0. */
+  /**
+   * Returns the number of this group's recent failures on a node, or 0 if there are too few to
+   * affect the node's rank.
+   */
   int weighingFailures(int slot) {
     return failures == null ? 0 : failures.weighing(slot);
   }

@@ -4,10 +4,11 @@ import io.swarm4j.model.TaskId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is accounted for each task, as one int; tasks without an entry have 0.
+ * Maps each task to an integer that encodes its {@link SchedulingState} and node. Tasks without an
+ * entry map to 0.
  *
- * <p>It makes accounting idempotent: a change that was seen before, or was made here, finds its
- * effect already in place. An open-addressed table, which takes some 16 bytes a task.
+ * <p>The index makes updates of the model idempotent, because it shows whether a change has already
+ * been applied. It is an open-addressing hash table that needs about 16 bytes per task.
  */
 final class TaskIndex {
   private static final int SMALLEST = 64;
@@ -29,7 +30,7 @@ final class TaskIndex {
     }
   }
 
-  /** Sets the code of a task, 0 to forget it. */
+  /** Sets the code of a task. A code of 0 removes the task's entry. */
   void set(TaskId id, int code) {
     int mask = ids.length - 1;
     for (int at = home(id, mask); ; at = at + 1 & mask) {
@@ -67,7 +68,8 @@ final class TaskIndex {
       if (there == null) {
         break;
       }
-      if ((at - home(there, mask) & mask) >= (at - hole & mask)) { // its home is not past the hole
+      // The hole is on this entry's probe path, so shift the entry back.
+      if ((at - home(there, mask) & mask) >= (at - hole & mask)) {
         ids[hole] = there;
         codes[hole] = codes[at];
         hole = at;

@@ -1,6 +1,6 @@
 package io.swarm4j.scheduler;
 
-/** Wording that several texts share. */
+/** Formats counts of tasks and nodes for messages, in singular or plural. */
 final class Texts {
   private Texts() {}
 

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The values that nodes have for one attribute, as numbers by slot; a node without the label counts
- * as one with an empty value.
+ * Maps each node to a number that identifies its value for one attribute, such as its zone. A node
+ * without the label is treated as having an empty value.
  */
 final class Topology {
   private final NodeTable table;
@@ -17,19 +17,25 @@ final class Topology {
   private int[] values = new int[0];
   private long seen;
 
-  /** Of an attribute such as {@code node.labels.zone}; its prefix goes without regard to case. */
+  /**
+   * Creates the mapping for an attribute such as {@code node.labels.zone}. The attribute's prefix
+   * is case-insensitive.
+   */
   Topology(NodeTable table, String attribute) {
     this.table = table;
     this.attribute = NodeAttribute.of(attribute);
     this.seen = -1;
   }
 
-  /** Whether each node has a value of its own. */
+  /**
+   * Checks whether the attribute identifies the node itself, so that every node has a different
+   * value.
+   */
   boolean isNode() {
     return attribute.isNode();
   }
 
-  /** The value of each slot as it is now. */
+  /** Returns the current value number of each node, indexed by {@link NodeTable} slot. */
   int[] values() {
     Journal changes = table.natureChanges;
     if (seen < 0 || !changes.keeps(seen)) {
@@ -45,7 +51,7 @@ final class Topology {
     return values;
   }
 
-  /** All values are below this number. */
+  /** Returns the exclusive upper bound of the value numbers. */
   int valueCount() {
     return attribute.isNode() ? table.slotCount() : numbers.size();
   }
@@ -62,7 +68,7 @@ final class Topology {
     }
   }
 
-  /** Attribute and value of a node in words, such as {@code node.labels.zone=a}. */
+  /** Describes the attribute value of a node for messages, such as {@code node.labels.zone=a}. */
   String describe(Node node) {
     return attribute.isNode() ? node.hostname() : attribute + "=" + attribute.on(node);
   }

@@ -3,28 +3,31 @@ package io.swarm4j.scheduler;
 import io.swarm4j.model.Node;
 import java.util.List;
 
-/** What would become of a task on one node. */
+/** The result of evaluating one node for a task, as part of an {@link Explanation}. */
 public sealed interface Verdict {
 
-  /** The node. */
+  /** Returns the node that was evaluated. */
   Node node();
 
   /**
-   * The node passes all filters; nodes are preferred in the order of the components.
+   * The verdict for a node that passes all filters. The components are the criteria by which such
+   * nodes are ranked, in order of precedence.
    *
-   * @param recentFailures failures of the same service and version there within five minutes
-   * @param score sum of the weighted scorers, 0 without any
-   * @param tasksOfService tasks of the service there that are wanted
-   * @param tasks tasks there that are wanted, of all services
+   * @param recentFailures the number of tasks with the same service and spec version that failed on
+   *     the node in the last five minutes
+   * @param score the weighted sum of all scores, or 0 if there are no scorers
+   * @param tasksOfService the number of the service's tasks on the node that have not been ordered
+   *     to stop
+   * @param tasks the number of tasks of all services on the node that have not been ordered to stop
    */
   record Suits(Node node, int recentFailures, double score, int tasksOfService, int tasks)
       implements Verdict {}
 
   /**
-   * The node is refused.
+   * The verdict for a node that at least one filter rejects.
    *
-   * @param refusals all filters that refuse it, in the order in which they are asked; the first one
-   *     counts in summaries
+   * @param refusals all rejections of the node, in the order in which they were checked; summaries
+   *     count only the first
    */
   record Refused(Node node, List<Refusal> refusals) implements Verdict {
     public Refused {
@@ -33,10 +36,10 @@ public sealed interface Verdict {
   }
 
   /**
-   * A filter's refusal.
+   * The rejection of a node by one filter.
    *
-   * @param filter name of the filter
-   * @param text why, for users
+   * @param filter the name of the filter
+   * @param text the reason for the rejection, for users
    */
   record Refusal(String filter, String text) {}
 }

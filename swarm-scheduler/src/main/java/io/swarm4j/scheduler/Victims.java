@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the tasks whose end would give another one a place, by trying it on the account of nodes.
+ * Finds the tasks to preempt for a waiting task, by tentatively releasing their resources in the
+ * {@link ClusterModel}.
  */
 final class Victims {
   private final ClusterModel model;
@@ -28,7 +29,11 @@ final class Victims {
     this.priority = priority;
   }
 
-  /** The fewest that suffice on one node, of these the least important; empty if none do. */
+  /**
+   * Returns the tasks on one node that must stop for {@code task} to fit, or an empty list if
+   * preemption does not help. The node with the fewest victims is chosen, and among those the node
+   * whose victims have the lowest priority.
+   */
   List<Task> forTask(Task task, TaskGroup group) {
     NodeId bound = SchedulingState.boundTo(task);
     model.rulesFor(group);

@@ -10,10 +10,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of one group that wait for a node, first come first served.
+ * A FIFO queue of the tasks of one group that are waiting for a node.
  *
- * <p>Once no node took the next one, it knows for each node which filter refused it. From then on
- * only nodes on which something changed are asked again, and only those that pass are tried.
+ * <p>Once a task cannot be placed, this class caches which filter rejects each node. After that,
+ * only the nodes that change are evaluated again, and placement is attempted only on the nodes that
+ * pass.
  */
 final class WaitingTasks {
   private static final int SPARSE = 64;
@@ -34,16 +35,24 @@ final class WaitingTasks {
   private String text = "";
   private Reason.NoSuitableNode reason = new Reason.NoSuitableNode(List.of());
 
-  /** {@link ClusterModel#situationOf} the group when all nodes had refused the tasks. */
+  /**
+   * The value of {@link ClusterModel#situationOf} for the group when all nodes last rejected its
+   * tasks.
+   */
   long situation;
 
-  /** Its place among the groups that all nodes have refused: the lower, the longer it waits. */
+  /**
+   * The sequence number of this group among the unschedulable groups. A lower number means that the
+   * group has waited longer.
+   */
   long ticket;
 
-  /** Whether it is in the queue of groups to be placed. */
+  /** Whether this group is queued for placement. */
   boolean isQueued;
 
-  /** Whether it is in the queue of groups whose tasks are to be told why they wait. */
+  /**
+   * Whether this group is queued for updating the status of its tasks with the reason for waiting.
+   */
   boolean isTelling;
 
   WaitingTasks(TaskGroup group, Checks checks) {
@@ -71,7 +80,10 @@ final class WaitingTasks {
     head = 0;
   }
 
-  /** One task is gone by itself; some time later it is forgotten here. */
+  /**
+   * Records that a task has stopped waiting without being placed from this queue. Its entry is
+   * removed later, when enough stale entries have accumulated.
+   */
   void left(Predicate<TaskId> isWaiting) {
     alive--;
     if (tail - head > 2 * alive + SPARSE) {
@@ -90,7 +102,7 @@ final class WaitingTasks {
     }
   }
 
-  /** Whether no task waits any more. */
+  /** Checks whether no task of the group is waiting any more. */
   boolean isDone() {
     return alive == 0;
   }
@@ -99,7 +111,10 @@ final class WaitingTasks {
     return head == tail;
   }
 
-  /** The tasks that came first, null for each that does not wait any more. */
+  /**
+   * Fills {@code into} with the tasks at the head of the queue, without removing them. An element
+   * is null if its task is no longer waiting or the queue is shorter.
+   */
   void read(State state, @Nullable Task[] into) {
     for (int i = 0; i < into.length; i++) {
       Task task = head + i < tail ? state.task(ids[head + i]) : null;
@@ -107,35 +122,44 @@ final class WaitingTasks {
     }
   }
 
-  /** The tasks that came first, at most {@code most}, be it that some do not wait any more. */
+  /**
+   * Returns up to {@code most} task ids from the head of the queue. Some of these tasks may no
+   * longer be waiting.
+   */
   List<@Nullable TaskId> first(int most) {
     return Arrays.asList(ids).subList(head, Math.min(tail, head + most));
   }
 
-  /** Takes out the first task, which {@link #left} was not called for. */
+  /**
+   * Removes the first task from the queue after it has been placed. Do not also call {@link #left}
+   * for that task.
+   */
   void placed() {
     skip();
     alive--;
   }
 
-  /** Takes out the first task, which is gone already. */
+  /**
+   * Removes the first task from the queue without placing it. {@link #left} accounts for that task
+   * separately.
+   */
   void skip() {
     ids[head++] = null;
     told = Math.max(told, head);
   }
 
-  /** Whether it is known which nodes refuse the tasks. */
+  /** Checks whether the filter results of all nodes are cached. */
   boolean isAssessed() {
     return assessed;
   }
 
-  /** No node's verdict counts any more. */
+  /** Discards the cached filter results of all nodes. */
   void forgetVerdicts() {
     assessed = false;
     openCount = 0;
   }
 
-  /** Asks all nodes. */
+  /** Runs the filters on all nodes and caches the results. */
   void assess(Checks checks, int slots) {
     assessed = true;
     verdicts = new byte[slots];
@@ -149,7 +173,10 @@ final class WaitingTasks {
     stale = true;
   }
 
-  /** Asks a node again on which something changed; it is open if it passes. */
+  /**
+   * Runs the filters again on a node that has changed. If the node now passes, it becomes a
+   * candidate for placement.
+   */
   void reassess(Checks checks, int slot) {
     if (slot >= verdicts.length) {
       int before = verdicts.length;
@@ -173,7 +200,9 @@ final class WaitingTasks {
     }
   }
 
-  /** Slots of nodes that are to be tried, the first {@link #openCount} of the array. */
+  /**
+   * Returns the slots of the candidate nodes. Only the first {@link #openCount} entries are valid.
+   */
   int[] open() {
     return open;
   }
@@ -182,7 +211,10 @@ final class WaitingTasks {
     return openCount;
   }
 
-  /** The open nodes were tried, and take no more. */
+  /**
+   * Caches the new filter results of the candidate nodes after they have taken all the tasks that
+   * they can, and clears the list of candidates.
+   */
   void close(Checks checks) {
     int tried = openCount;
     openCount = 0;
@@ -193,7 +225,10 @@ final class WaitingTasks {
     forgetOpen();
   }
 
-  /** If a filter changed its mind meanwhile, it is asked again when the node changes. */
+  /**
+   * Clears the list of candidate nodes. A node can pass here although placement just failed, if a
+   * filter gives inconsistent results. Such a node is evaluated again when it changes.
+   */
   private void forgetOpen() {
     for (int i = 0; i < openCount; i++) {
       verdicts[open[i]] = (byte) Checks.ABSENT;
@@ -201,7 +236,10 @@ final class WaitingTasks {
     openCount = 0;
   }
 
-  /** Puts the verdicts into words, if they changed; whether some task has not been told yet. */
+  /**
+   * Rebuilds the reason for waiting if the filter results have changed. Returns whether the status
+   * of any task still has to be updated with that reason.
+   */
   boolean refresh() {
     if (stale) {
       stale = false;
@@ -228,7 +266,10 @@ final class WaitingTasks {
     return told < tail;
   }
 
-  /** The next task that is to be told. */
+  /**
+   * Returns the next task whose status must be updated with the reason for waiting, and advances
+   * past it.
+   */
   TaskId nextUntold() {
     return ids[told++];
   }
