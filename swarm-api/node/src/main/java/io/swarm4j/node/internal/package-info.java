@@ -1,6 +1,7 @@
 /**
- * <strong>Not API.</strong> The lifecycle of a node process: its settings, its data directory, and
- * what it runs as a worker and as a manager.
+ * <strong>Not API.</strong> The lifecycle of a node process: its settings, its addresses, its data
+ * directory, and the parts that it runs as a worker and as a manager. Start with {@link
+ * io.swarm4j.node.internal.MemberNode}.
  */
 @NullMarked
 package io.swarm4j.node.internal;

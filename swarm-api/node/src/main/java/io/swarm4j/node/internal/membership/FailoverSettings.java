@@ -22,17 +22,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the swarm's failover time at the longest that one of its managers was started with: that
- * one's election timeout would break a shorter promise. A swarm without one gets it once all
- * managers have one, so a rolling restart introduces or changes it.
+ * Sets the swarm's failover time to the longest value with which any manager was started. A shorter
+ * time could not be met, because that manager's election timeout is derived from its own value.
+ *
+ * <p>A swarm without a failover time gets one as soon as all managers have the setting. A rolling
+ * restart can therefore introduce or change the failover time.
  */
 public final class FailoverSettings implements Reconciler {
-  /** The engine label in which a node announces its setting. */
+  /** The engine label in which a node reports its failover setting. */
   private static final String LABEL = "swarm4j.failover";
 
   private static final int LEVEL = 3;
 
-  /** The engine labels of a node with this setting. */
+  /**
+   * Returns the given engine labels, plus the label that reports the failover setting if {@code
+   * failover} is not null.
+   */
   public static Map<String, String> announce(
       Map<String, String> labels, @Nullable Duration failover) {
     Map<String, String> all = new HashMap<>(labels);
@@ -42,14 +47,21 @@ public final class FailoverSettings implements Reconciler {
     return all;
   }
 
-  /** A swarm that gets its first failover time also gives nodes that return their share again. */
+  /**
+   * Returns the cluster spec with the given failover time, or the unchanged spec if the time is
+   * null. Setting a failover time for the first time also enables rebalancing, so that a returning
+   * node gets its share of tasks again.
+   */
   public static ClusterSpec apply(ClusterSpec spec, @Nullable Duration failover) {
     return failover == null
         ? spec
         : spec.withFailover(failover).withRebalance(spec.rebalance() || spec.failover() == null);
   }
 
-  /** What to tell an operator about nodes whose settings differ; empty if all agree. */
+  /**
+   * Returns a warning for the operator if the failover setting of some node differs from the
+   * swarm's value, or an empty string otherwise.
+   */
   public static String warning(State state) {
     if (state.revision() == 0) {
       return "";
@@ -83,7 +95,10 @@ public final class FailoverSettings implements Reconciler {
     return node.role() == NodeRole.MANAGER;
   }
 
-  /** Null also for a label that no node of this library has written. */
+  /**
+   * Returns the failover time that a node reports in its engine label, or null if the label is
+   * absent or does not contain a valid time.
+   */
   private static @Nullable Duration settingOf(Node node) {
     String text = node.description().engineLabels().get(LABEL);
     Duration setting = text == null ? null : FailoverTiming.parse(text);
@@ -132,6 +147,6 @@ public final class FailoverSettings implements Reconciler {
 
   @Override
   public void end() {
-    // it keeps nothing
+    // This reconciler has no state to discard.
   }
 }

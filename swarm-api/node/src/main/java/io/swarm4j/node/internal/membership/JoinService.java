@@ -42,9 +42,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's service that admits joining nodes and renews the certificates of members. */
+/**
+ * Admits joining nodes and renews the certificates of members. The service works only while its
+ * manager is the leader.
+ */
 public final class JoinService {
-  /** Requests whose repetition is recognised. */
+  /**
+   * The number of recent join requests that are remembered, so that a retried request does not
+   * create a second node.
+   */
   private static final int MAX_REMEMBERED = 1000;
 
   private final Manager manager;
@@ -62,9 +68,9 @@ public final class JoinService {
       };
 
   /**
-   * For nodes of the swarm of {@code manager}.
+   * Creates the service for the swarm of {@code manager}.
    *
-   * @param group what new managers are told
+   * @param group supplies the Raft group id and keys that are sent to new managers
    */
   public JoinService(Manager manager, CertificateIssuer issuer, Supplier<Group> group) {
     this.manager = manager;
@@ -72,7 +78,7 @@ public final class JoinService {
     this.group = group;
   }
 
-  /** Makes a member of a node that presents a valid token. */
+  /** Admits a node that presents a valid join token, and issues its certificate. */
   public CompletionStage<Admission> join(JoinRequest request) {
     return manager
         .control()
@@ -81,9 +87,11 @@ public final class JoinService {
   }
 
   /**
-   * Gives a place to a member of a configured cluster, which has proved the secret.
+   * Admits a manager from the cluster's member list, and issues its certificate. The caller must
+   * have verified that the manager knows the cluster secret.
    *
-   * @return null if it is to ask again
+   * @return a stage with the admission, or with null if the manager must retry because its
+   *     predecessor is still being demoted
    */
   public CompletionStage<@Nullable Admission> admit(MemberList members, Claim claim) {
     String hostname = HostNames.require(claim.hostname());
@@ -118,7 +126,7 @@ public final class JoinService {
     NodeId earlier = admitted.get(request.request());
     Node known = earlier == null ? null : tx.node(earlier);
     if (known != null) {
-      return known; // the answer to an earlier try was lost
+      return known; // This is a retry of a request whose response was lost.
     }
     Cluster cluster = tx.cluster();
     Authority authority = authority(tx);
@@ -147,7 +155,8 @@ public final class JoinService {
 
   private static JoinSecret find(Authority authority, Payload secret) {
     JoinSecret found = null;
-    for (JoinSecret each : authority.secrets()) { // all of them, so that time tells nothing
+    // Compare all secrets, so that the response time reveals nothing.
+    for (JoinSecret each : authority.secrets()) {
       if (JoinToken.sameSecret(each.secret(), secret)) {
         found = each;
       }
@@ -170,7 +179,7 @@ public final class JoinService {
         new Node.ManagerStatus(false, false, asManager));
   }
 
-  /** Gives a member a certificate for the role that it has now. */
+  /** Issues a new certificate for a member, with the member's current role. */
   public CompletionStage<Certified> renew(NodeIdentity member, byte[] request) {
     if (!manager.isLeading()) {
       throw new UnavailableException("this manager does not lead the swarm");
@@ -208,7 +217,7 @@ public final class JoinService {
     return authority;
   }
 
-  /** Where managers are found, the leader first. */
+  /** Returns the addresses of all managers, with the leader first. */
   public static List<String> managers(State state) {
     return state.nodes().stream()
         .map(Node::manager)

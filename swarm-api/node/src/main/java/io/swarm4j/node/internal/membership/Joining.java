@@ -41,22 +41,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client side of joining a swarm with a token and a manager's address. Blocks. */
+/**
+ * The client side of joining a swarm with a join token and the address of a manager. All methods
+ * block.
+ */
 public final class Joining {
   private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 
-  /** As long as Docker waits. */
+  /** The timeout for joining, which is the same as Docker's. */
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private static final Duration TAKE_BACK_LIMIT = Duration.ofSeconds(5);
 
   private Joining() {}
 
-  /** A membership. */
+  /**
+   * The result of a successful join: the node's credentials, its assigned address, the manager
+   * addresses and, for a manager, the Raft group.
+   */
   public record Result(
       NodeCredentials credentials, String address, List<String> managers, @Nullable Group group) {
 
-    /** That of a node whose request for {@code pair} was admitted. */
+    /**
+     * Combines the leader's response with the key pair for which the node requested its
+     * certificate.
+     */
     public static Result of(KeyPair pair, Admission admission) {
       return new Result(
           new NodeCredentials(
@@ -70,9 +79,9 @@ public final class Joining {
   }
 
   /**
-   * Asks to be admitted.
+   * Asks the leader to admit this node, and blocks until the leader responds.
    *
-   * @param underWay gets the calls, which end when they are closed
+   * @param underWay receives the client that makes the call; closing that client cancels the join
    */
   public static Result join(
       NodeSettings settings,
@@ -109,7 +118,10 @@ public final class Joining {
     return joined;
   }
 
-  /** Tells the managers that a node which they admitted does not come. */
+  /**
+   * Asks the leader to remove a node that was admitted but could not complete its join. A failure
+   * is only logged.
+   */
   public static void takeBack(NodeSettings settings, Result joined) {
     LeaveRequest request = new LeaveRequest("node has failed to join");
     try {
@@ -151,7 +163,10 @@ public final class Joining {
     }
   }
 
-  /** What a stage ends with, or the reason that it fails with. */
+  /**
+   * Waits for a stage and returns its result. If the stage fails with an unchecked exception, that
+   * exception is rethrown without a wrapper.
+   */
   public static <A> A await(CompletionStage<A> stage) {
     try {
       return stage.toCompletableFuture().join();
@@ -163,7 +178,10 @@ public final class Joining {
     }
   }
 
-  /** The same for the thread of a task, which waits no longer once it is interrupted. */
+  /**
+   * Waits for a stage like {@link #await}, but throws {@link UnavailableException} if the thread is
+   * interrupted. Threads of tasks use this method, so that they can be stopped.
+   */
   public static <A> A awaitForTask(CompletionStage<A> stage) {
     CountDownLatch over = new CountDownLatch(1);
     stage.whenComplete((value, failure) -> over.countDown());

@@ -55,14 +55,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A manager's membership in the Raft group, and the addresses of its peers. */
+/**
+ * A manager's membership in the Raft group. This class creates the manager's Raft log, and owns the
+ * log's encryption keys and the Raft addresses of the other managers. The leader also uses it to
+ * add and remove managers.
+ *
+ * <p>The addresses of the other managers normally come from the swarm's state, and are saved in the
+ * data directory so that the manager finds its peers after a restart. The state cannot be corrected
+ * without a leader. An address that a manager {@linkplain #suggest suggests} for itself therefore
+ * overrides the state, but only for a limited time.
+ *
+ * <p>This class is thread-safe.
+ */
 public final class ManagerGroup {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerGroup.class);
   private static final int FIRST_PORT = 20_000;
   private static final int PORTS = 10_000;
   private static final int TRIES = 100;
 
-  /** Enough for an election, and for the new leader to record the address. */
+  /**
+   * How long a suggested address overrides the address in the state. The time is enough for an
+   * election, and for the new leader to record the address.
+   */
   private static final Duration SUGGESTED_FOR = Duration.ofSeconds(30);
 
   private final NodeDirectory directory;
@@ -76,7 +90,10 @@ public final class ManagerGroup {
   private final Time time;
   private volatile HostPort own;
 
-  /** Where a manager has said that it is, against what the state says. */
+  /**
+   * A Raft address that a manager has reported for itself, and that overrides the address in the
+   * state until the given time.
+   */
   private record Suggestion(HostPort address, Instant until) {}
 
   private ManagerGroup(
@@ -98,7 +115,7 @@ public final class ManagerGroup {
     this.own = own;
   }
 
-  /** A group with this manager as its only one. */
+  /** Creates a new Raft group with this manager as its only member. */
   public static ManagerGroup found(
       NodeSettings settings, OwnCredentials own, NodeDirectory directory) {
     Chance chance = Chance.secure();
@@ -108,7 +125,10 @@ public final class ManagerGroup {
     return of(settings, own, directory, nothing, group, keys, List.of(id(own)));
   }
 
-  /** A group that has to add this manager yet. */
+  /**
+   * Prepares this manager to join an existing Raft group. The leader must still add the manager to
+   * the group.
+   */
   public static ManagerGroup enter(
       NodeSettings settings, OwnCredentials own, NodeDirectory directory, Group group) {
     KeyVault keys = KeyVault.create(directory.log(), KeyRing.parse(group.keys().bytes()));
@@ -116,7 +136,10 @@ public final class ManagerGroup {
     return of(settings, own, directory, nothing, UUID.fromString(group.id()), keys, List.of());
   }
 
-  /** The group that this manager was part of before it was restarted; null if of none. */
+  /**
+   * Reopens the Raft group that this manager belonged to before its restart, or returns null if the
+   * data directory contains no group.
+   */
   public static @Nullable ManagerGroup rejoin(
       NodeSettings settings, OwnCredentials own, NodeDirectory directory, Memory memory) {
     Optional<UUID> group = RaftLog.groupIn(directory.log());
@@ -164,7 +187,11 @@ public final class ManagerGroup {
         directory, keys, missing, log, addresses, address, authorizer, settings.time());
   }
 
-  /** Whether this manager knows of no other; if there is one all the same, they vote. */
+  /**
+   * Returns whether this manager knows of no other manager, in which case it starts its first
+   * election without delay. If another manager exists after all, the election still needs a
+   * majority.
+   */
   private static boolean isAlone(OwnCredentials own, Memory memory, List<String> founders) {
     return founders.isEmpty()
         ? !memory.peers().isEmpty() && Set.of(id(own)).containsAll(memory.peers().keySet())
@@ -175,7 +202,11 @@ public final class ManagerGroup {
     return own.credentials().identity().node().toString();
   }
 
-  /** The port of the last time, else the one after the node API's. */
+  /**
+   * Returns this manager's Raft address. The port is the saved Raft port if there is one, and
+   * otherwise the port after the node API's port. If the node API listens on port 0, a free port is
+   * chosen.
+   */
   private static HostPort address(NodeSettings settings, Memory memory) {
     int port =
         !memory.raft().isEmpty()
@@ -191,7 +222,10 @@ public final class ManagerGroup {
     return Advertised.address(settings, port).withPort(port);
   }
 
-  /** None that a system gives away by itself: another program could get it before the log does. */
+  /**
+   * Returns a random free port below the operating system's ephemeral range. An ephemeral port
+   * could be given to another program before the Raft log binds it.
+   */
   private static int freePort(NodeSettings settings) {
     InetSocketAddress listen = settings.listen().resolve();
     IOException last = new UnknownHostException(listen.getHostString());
@@ -212,27 +246,39 @@ public final class ManagerGroup {
     return log;
   }
 
-  /** Why this manager cannot write its log for the time being. */
+  /** Returns the reason why this manager temporarily cannot write its log, or empty if it can. */
   public Optional<String> trouble() {
     return log.trouble();
   }
 
-  /** Asks through {@code calls} for data keys that this manager has missed. */
+  /**
+   * Sets the client through which this manager fetches log encryption keys after it has missed a
+   * key rotation.
+   */
   public void askForKeysBy(LeaderCalls calls) {
     missing.askBy(calls);
   }
 
-  /** Lets only those take part in the log who are managers by the state of {@code manager}. */
+  /**
+   * Restricts Raft connections to nodes that are managers according to the state of {@code
+   * manager}.
+   */
   public void admitBy(Manager manager) {
     authorizer.judgeBy(manager);
   }
 
-  /** Locks this manager's files with a key, or opens them for good; whether that is news. */
+  /**
+   * Encrypts this manager's keys on disk with an unlock key, or removes that encryption if {@code
+   * key} is null. Returns whether any file was changed.
+   */
   public boolean lock(@Nullable UnlockKey key) {
     return directory.lock(keys, key);
   }
 
-  /** Completes once this manager has all that was committed when this was called. */
+  /**
+   * Returns a stage that completes once this manager has every entry that was committed before the
+   * call.
+   */
   public CompletionStage<Void> barrier() {
     try {
       return log.barrier();
@@ -241,7 +287,10 @@ public final class ManagerGroup {
     }
   }
 
-  /** Whether the log has no other member, who could lead. */
+  /**
+   * Returns whether this manager is the only member of the Raft group. Returns false if the log is
+   * closed.
+   */
   public boolean isOnlyMember() {
     try {
       return log.members().size() == 1;
@@ -250,27 +299,33 @@ public final class ManagerGroup {
     }
   }
 
-  /** Encrypts with a new data key from now on. On the leader. */
+  /** Replaces the data key that encrypts new log entries. Only the leader can do this. */
   public CompletionStage<Void> rotateKeys() {
     return log.rotateKeys();
   }
 
-  /** Where other managers find this one's share. */
+  /** Returns the address at which other managers reach this manager's Raft log. */
   public HostPort address() {
     return own;
   }
 
-  /** Its host has another address; the port stays. */
+  /** Changes the host of this manager's Raft address, and keeps the port. */
   public void moveTo(String host) {
     own = new HostPort(host, own.port());
   }
 
-  /** What a new manager is told. */
+  /**
+   * Returns the Raft group id and the log encryption keys, which a new manager needs to join the
+   * group.
+   */
   public Group invitation() {
     return new Group(log.group().toString(), new Payload(log.keys().toBytes()));
   }
 
-  /** Which manager leads, as far as this one knows; null while its log is not open. */
+  /**
+   * Returns the id of the leader, or null if this manager knows of no leader or its log is not
+   * open.
+   */
   public @Nullable NodeId leader() {
     try {
       return log.leader().map(NodeId::parse).orElse(null);
@@ -279,7 +334,10 @@ public final class ManagerGroup {
     }
   }
 
-  /** Managers whose share in the log answers this one's. On the leader. */
+  /**
+   * Returns the managers whose Raft members respond to this manager. The result is meaningful only
+   * on the leader.
+   */
   public Set<NodeId> answering() {
     return log.members().stream()
         .filter(RaftMember::reachable)
@@ -288,9 +346,9 @@ public final class ManagerGroup {
   }
 
   /**
-   * Hands leadership to a manager that answers and is not closing itself, if there is one.
-   * Otherwise the others elect a leader once this one's port has closed. Blocks for a second at
-   * most.
+   * Transfers leadership to a manager that is reachable and is not shutting down. If there is no
+   * such manager, the remaining managers hold an election once this manager's port has closed.
+   * Blocks for at most one second.
    */
   public void handOver(State state) {
     try {
@@ -313,7 +371,11 @@ public final class ManagerGroup {
     return node != null && node.status().state() == Node.NodeState.READY;
   }
 
-  /** Learns where a manager's share is found; returns whether that is news. Does not block. */
+  /**
+   * Records the Raft address of a manager, and returns whether the address has changed. An
+   * unexpired {@linkplain #suggest suggestion} of a different address still takes precedence for
+   * connections. This method does not block.
+   */
   public synchronized boolean learn(NodeId manager, String address) {
     if (address.isEmpty()) {
       return false;
@@ -331,9 +393,11 @@ public final class ManagerGroup {
   }
 
   /**
-   * Calls a manager where it says that it is, for a while or until the state agrees.
+   * Uses the Raft address that a manager has reported for itself, until the suggestion expires or
+   * the state contains the same address.
    *
-   * @return whether it is one of the group
+   * @return false if the suggestion was ignored, because the manager is unknown or the address is
+   *     this manager's own
    */
   synchronized boolean suggest(NodeId manager, HostPort address) {
     String id = manager.toString();
@@ -347,25 +411,30 @@ public final class ManagerGroup {
     return true;
   }
 
-  /** Whether a manager's share is called at an address. */
+  /**
+   * Returns whether this manager currently uses {@code address} to reach the Raft log of the given
+   * manager.
+   */
   public boolean isAt(NodeId manager, String address) {
     return addresses
         .find(manager.toString())
         .equals(Optional.of(HostPort.parse(address).unresolved()));
   }
 
-  /** Keeps what was learnt over a restart. */
+  /** Saves the known Raft addresses in the data directory, so that they survive a restart. */
   public void remember() {
     directory.update(memory -> memory.withRaft(own.toString(), known));
   }
 
-  /** Adds a manager, unless it is there. On the leader. */
+  /**
+   * Adds a manager to the Raft group, unless it is already a member. Only the leader can do this.
+   */
   public CompletionStage<Void> add(NodeId manager) {
     boolean there = log.members().stream().map(RaftMember::id).anyMatch(manager.toString()::equals);
     return there ? CompletableFuture.completedFuture(null) : log.add(manager.toString());
   }
 
-  /** Removes a manager, if it is there. On the leader. */
+  /** Removes a manager from the Raft group, if it is a member. Only the leader can do this. */
   public CompletionStage<Void> remove(NodeId manager) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     log.remove(manager.toString())

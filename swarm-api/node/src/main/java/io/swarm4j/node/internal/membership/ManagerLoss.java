@@ -6,10 +6,10 @@ import io.swarm4j.store.View;
 import java.util.List;
 
 /**
- * Computes the effect on the quorum when a manager leaves without having been demoted.
+ * Describes the effect on the quorum when a manager leaves without having been demoted.
  *
- * @param all number of managers, with the one that leaves
- * @param left how many of the others can be reached
+ * @param all the number of managers, including the manager that leaves
+ * @param left the number of other managers that are reachable
  */
 public record ManagerLoss(int all, int left) {
 
@@ -23,12 +23,18 @@ public record ManagerLoss(int all, int left) {
     return new ManagerLoss(managers.size(), Math.max(0, (int) reachable - 1));
   }
 
-  /** Whether no copy of the state would remain. */
+  /**
+   * Returns whether the leaving manager is the last manager, so that the swarm's state would be
+   * lost.
+   */
   public boolean isTotal() {
     return all <= 1;
   }
 
-  /** In a sentence or two, with the remedy. */
+  /**
+   * Returns a message for the user that states the consequence of leaving and, where possible, the
+   * remedy.
+   */
   @Override
   public String toString() {
     if (isTotal()) {

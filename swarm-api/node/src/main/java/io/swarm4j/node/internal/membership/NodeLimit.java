@@ -6,22 +6,29 @@ import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 
 /**
- * How many nodes a leader can serve: each session takes heap and a file descriptor. One node too
- * many would cost all others their sessions, so it is refused when it joins.
+ * Limits the number of nodes to what the leader can serve, given that each session needs heap and a
+ * file descriptor. A node beyond the limit is rejected when it joins, because an overloaded leader
+ * would lose the sessions of all nodes.
  *
- * @param heapBytes the most that the JVM's heap may grow to
- * @param openFiles gives the process's limit of open files
+ * @param heapBytes the maximum heap size of the JVM
+ * @param openFiles returns the process's limit on open files
  */
 record NodeLimit(long heapBytes, LongSupplier openFiles) {
   private static final long MIB = 1 << 20;
 
-  /** A node with one task keeps a fifth of this; the rest is for more tasks and the collector. */
+  /**
+   * The heap budget for each node, in bytes. A node with one task retains a fifth of this amount.
+   * The rest is headroom for more tasks and for the garbage collector.
+   */
   private static final long HEAP_PER_NODE = 128 << 10;
 
   private static final long OTHER_HEAP = 64 * MIB;
   private static final long OTHER_FILES = 512;
 
-  /** What any manager serves; asking for the limit of files loads a library. */
+  /**
+   * The number of nodes below which no limit is checked. Small swarms skip the check because
+   * reading the limit on open files loads a library.
+   */
   private static final int ALWAYS = 100;
 
   static NodeLimit ofThisProcess() {
@@ -36,9 +43,10 @@ record NodeLimit(long heapBytes, LongSupplier openFiles) {
   }
 
   /**
-   * Checks that one more node may join.
+   * Checks that the leader can serve one more node.
    *
-   * @throws ConflictException with the limit that is reached
+   * @throws ConflictException if the heap or the limit on open files is too small; the message
+   *     names the limit
    */
   void requireRoom(int nodes) {
     if (nodes < ALWAYS) {

@@ -21,9 +21,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Lets managers find each other while none leads, as after most of them have moved: the addresses
- * in the state cannot be corrected then. Each tells all that it knows of where it is, and those
- * call back. A manager believes another one only about itself. Thread-safe.
+ * Lets managers find each other while there is no leader, for example after most managers have
+ * changed their addresses. Without a leader, the addresses in the state cannot be corrected.
+ *
+ * <p>Each leaderless manager periodically sends its own addresses to all managers that it knows,
+ * and the receivers then connect to these addresses. A manager is trusted only about its own
+ * addresses. This class is thread-safe.
  */
 public final class PeerSearch {
   private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -38,10 +41,10 @@ public final class PeerSearch {
   private final Set<HostPort> calling = ConcurrentHashMap.newKeySet();
 
   /**
-   * Calls no manager before {@link #start}.
+   * Creates a search that calls no manager until {@link #start} is called.
    *
-   * @param own where this manager is
-   * @param leaderless whether it knows of no leader
+   * @param own returns this manager's current addresses
+   * @param leaderless returns whether this manager knows of no leader
    */
   public PeerSearch(
       ManagerClient client,
@@ -51,16 +54,19 @@ public final class PeerSearch {
       BooleanSupplier leaderless) {
     this.client = client;
     this.known = known;
-    this.remembered = known.all(); // a state that is read from a snapshot may be older
+    // Keep the initial addresses, because a state that is loaded from a snapshot may contain older
+    // addresses.
+    this.remembered = known.all();
     this.group = group;
     this.own = own;
     this.leaderless = leaderless;
   }
 
   /**
-   * Searches whenever no leader is known, until the loop ends.
+   * Starts a periodic check that calls the other managers whenever no leader is known. The check
+   * runs until the loop is closed.
    *
-   * @param blocking where names are looked up
+   * @param blocking runs the calls, because they may block on DNS lookups
    */
   public void start(Loop loop, Executor blocking) {
     loop.schedule(
@@ -94,9 +100,10 @@ public final class PeerSearch {
   }
 
   /**
-   * Another manager says where it is, which counts while no leader decides that.
+   * Handles the addresses that another manager has sent for itself. The addresses are used only
+   * while this manager knows of no leader.
    *
-   * @return where this one is
+   * @return this manager's own addresses
    */
   public ManageRequest called(NodeId caller, ManageRequest there) {
     HostPort.parse(there.address());
@@ -106,7 +113,11 @@ public final class PeerSearch {
     return own.get();
   }
 
-  /** Whether no process is at a manager's former address but the one that names new ones. */
+  /**
+   * Checks that no second process with a manager's identity runs at the manager's former address.
+   * The result is true if the former address is unreachable, or if the process there reports the
+   * new addresses {@code now}.
+   */
   public CompletionStage<Boolean> hasLeft(String former, ManageRequest now) {
     return call(HostPort.parse(former))
         .handle(

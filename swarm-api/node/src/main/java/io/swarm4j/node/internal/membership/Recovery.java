@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offline recovery of a node's data directory: restoring a backup, and continuing without a quorum.
- * Blocks.
+ * Performs offline operations on a node's data directory: writing and restoring a backup, and
+ * forcing a new cluster after the quorum is lost. All methods block.
  */
 public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
 
@@ -75,14 +75,17 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     return backup(plan().state(), file);
   }
 
-  /** Writes a state to a file, encrypted under a new key, which is returned. */
+  /** Writes the state to a backup file that is encrypted with a new key, and returns that key. */
   public static String backup(View state, Path file) {
     UnlockKey key = UnlockKey.create(Chance.secure());
     RaftRecovery.backup(state, file, key);
     return key.text();
   }
 
-  /** Makes this directory that of a new manager, the first of the swarm in a backup. */
+  /**
+   * Restores a backup into the empty data directory, which then belongs to a new manager with a new
+   * node id.
+   */
   public void restore(Path file, String key) {
     View state = RaftRecovery.readBackup(file, UnlockKey.parse(key));
     Cluster cluster = state.cluster();
@@ -116,8 +119,8 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   }
 
   /**
-   * Once the node leads: makes it the only manager that the state knows. The others are removed, so
-   * that none of them is let in again with the certificate that it has.
+   * Waits until the recovered manager is the leader, and then makes it the only manager in the
+   * state. The other managers are deleted, so that they cannot return with their old certificates.
    */
   public static void takeOver(ManagerPart part, Host host, NodeSettings settings) {
     host.join(part.leads());

@@ -27,25 +27,30 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The part of the state that one worker's data plane needs: the addresses of nodes, the services
- * with published ports, routers, and the members of its own tasks' networks. A worker with a router
- * gets the services of all scopes.
+ * Selects the part of the state that one worker's data plane needs: the addresses of nodes, the
+ * services with published ports, router services, and the members of the networks of the worker's
+ * own tasks. A worker that runs a router also gets the services of all scopes.
  *
- * <p>Each object has topics, and can only concern the workers that subscribe to one of them. A
- * topic is a network, {@link #EVERYONE} or {@link #ROUTERS}.
+ * <p>The selection works by topics. Each object has a set of topics, and is sent only to workers
+ * that subscribe to one of them. A topic is a network id, {@link #EVERYONE} or {@link #ROUTERS}.
  *
- * @param topics those that the worker subscribes to
- * @param hostSubnets those of its host; it gets the networks that overlap them, and reports them
- * @param encrypted whether it is on an encrypted overlay, and so gets the keys
+ * @param topics the topics that the worker subscribes to
+ * @param hostSubnets the subnets of the worker's host; the worker also gets the networks that
+ *     overlap these subnets, so that it can report the conflict
+ * @param encrypted whether the worker is attached to an encrypted overlay network, and therefore
+ *     gets the overlay keys
  */
 record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean encrypted) {
   private static final NetworkId EVERYONE = new NetworkId(0, 1);
   private static final NetworkId ROUTERS = new NetworkId(0, 2);
 
-  /** Of a worker without a data plane of its own. */
+  /**
+   * The interest of a worker that has no data plane of its own, and therefore needs no network
+   * state.
+   */
   static final NetworkInterest NONE = new NetworkInterest(Set.of(), List.of(), false);
 
-  /** What all workers with a data plane get. */
+  /** Returns the interest that all workers with a data plane have in common. */
   static NetworkInterest common(State state) {
     Network ingress = NetworkLookup.ingress(state);
     return new NetworkInterest(
@@ -74,17 +79,26 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
     return new NetworkInterest(topics, node.description().hostSubnets(), encrypted);
   }
 
-  /** In user space, the leader's process carries the traffic of a swarm that has one machine. */
+  /**
+   * Returns whether the node runs its own data plane. That is not the case in a user-space swarm on
+   * a single machine, where the leader's process carries all traffic.
+   */
   private static boolean hasDataPlane(Node node, State state) {
     return node.description().relay() != null || AddressPlan.overlays(state).isEmpty();
   }
 
-  /** Whether data planes need a task; it then has the topics of its service. */
+  /**
+   * Returns whether the task is assigned to a node and holds a network address. Data planes need
+   * only such tasks, which have the same topics as their service.
+   */
   static boolean hasAddress(Task task) {
     return task.nodeId() != null && !task.attachments().isEmpty() && Holdings.isHolder(task);
   }
 
-  /** The topics of any object but a task; none if no data plane needs it. */
+  /**
+   * Returns the topics of an object other than a task. The set is empty if no data plane needs the
+   * object.
+   */
   static Set<NetworkId> topicsOf(StoreObject object, State state) {
     if (object instanceof Service service) {
       return topicsOfService(service, state.in(service.scope()));
@@ -105,7 +119,8 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
 
   private static Set<NetworkId> topicsOfService(Service service, State scope) {
     if (NetworkLookup.isRouter(service)) {
-      // Other topics than a published service, so that becoming a router updates its tasks.
+      // A router has different topics from a service with published ports, so that becoming a
+      // router sends its tasks again.
       return Set.of(EVERYONE, ROUTERS);
     } else if (!service.endpoint().ports().isEmpty()) {
       return Set.of(EVERYONE);
@@ -125,7 +140,7 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
     return Set.copyOf(topics);
   }
 
-  /** Whether the worker gets an object with these topics. */
+  /** Returns whether the worker needs the object, given the object's topics. */
   boolean includes(StoreObject object, Set<NetworkId> itsTopics) {
     if (object instanceof Network network) {
       return topics.contains(network.id())
@@ -136,8 +151,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   }
 
   /**
-   * The parts of an object that the worker does not get, by index: a node's addresses on other
-   * networks, or the cluster's keys.
+   * Returns the indexes of the parts of an object that are withheld from the worker. These are a
+   * node's attachments to networks that the worker is not on, and the cluster's overlay keys if the
+   * worker is on no encrypted network.
    */
   BitSet hidden(StoreObject object) {
     BitSet hidden = new BitSet();
@@ -151,7 +167,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
     return hidden;
   }
 
-  /** An object without its {@link #hidden} parts. */
+  /**
+   * Returns the object without the parts that are {@linkplain #hidden withheld} from the worker.
+   */
   StoreObject restrict(StoreObject object) {
     if (object instanceof Node node) {
       return node.with().attachments(without(node.attachments(), hidden(node))).build();
@@ -168,7 +186,10 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
         .toList();
   }
 
-  /** All that the worker gets of a state. */
+  /**
+   * Returns all objects of the state that the worker needs, reduced to the fields that the worker
+   * may see.
+   */
   List<StoreObject> select(State state) {
     List<StoreObject> selected = new ArrayList<>(List.of(state.cluster()));
     selected.addAll(state.nodes());

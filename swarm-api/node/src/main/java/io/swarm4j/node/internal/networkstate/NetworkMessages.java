@@ -26,21 +26,25 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the messages that bring a worker up to date with the table.
+ * Builds the messages that bring one worker up to date with the {@link NetworkStateTable}.
  *
- * @param interest what the worker shall have
- * @param resumable whether it reads a {@link NetworkDelta} of this version; else it gets all
- *     objects whenever its data plane has to plan anew
+ * @param interest the part of the state that the worker should have
+ * @param resumable whether the worker understands the current format of {@link NetworkDelta}; an
+ *     older worker gets all its objects again whenever its data plane must be rebuilt
  */
 record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolean resumable) {
-  /** Objects in one message, which is about what a slow worker keeps in the leader's buffers. */
+  /**
+   * The target number of objects in one message. This is roughly the amount that a slow worker
+   * occupies in the leader's buffers.
+   */
   static final int PART = 1000;
 
   /**
-   * For a new session: the buckets that differ, first as all workers have them, then what this one
-   * has beyond that.
+   * Returns the first messages of a new session. Only the buckets whose checksums differ are sent.
+   * The objects that all workers share come first, followed by the additions for this worker.
    *
-   * @param known what the worker has of an earlier session; null if nothing
+   * @param known the checksums of the state that the worker has from an earlier session, or null if
+   *     it has none
    */
   List<FromManager> begin(@Nullable StateChecksums known) {
     if (!resumable) {
@@ -63,17 +67,26 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
     return deltas(true, stale.stream().boxed().toList(), batches);
   }
 
-  /** For a worker that was up to date before some updates; none if they do not concern it. */
+  /**
+   * Returns the messages that apply the updates to a worker that was up to date before. The list is
+   * empty if no update affects the worker.
+   */
   List<FromManager> follow(List<Update> updates) {
     return messages(steps(interest, updates), updates.stream().anyMatch(Update::movesService));
   }
 
-  /** The same for one that had another interest. */
+  /**
+   * Returns the messages that apply the updates to a worker and switch the worker from its {@code
+   * former} interest to the current interest.
+   */
   List<FromManager> changeFrom(NetworkInterest former, List<Update> updates) {
     return messages(steps(former, candidates(former, updates)), true);
   }
 
-  /** The updates, and the unchanged rows that the two interests may see differently. */
+  /**
+   * Returns the given updates, plus a no-op update for each unchanged row that may look different
+   * under the former and the current interest.
+   */
   private Collection<Update> candidates(NetworkInterest former, List<Update> updates) {
     Set<NetworkId> differing = new HashSet<>(interest.topics());
     differing.addAll(former.topics());
@@ -138,7 +151,10 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
         .toList();
   }
 
-  /** At least one. Each leaves the checksums right, so a session may break between any two. */
+  /**
+   * Packs the batches into one or more messages. Each message leaves the worker's checksums
+   * consistent, so the session may break between any two messages.
+   */
   private List<FromManager> deltas(
       boolean restart, List<Integer> cleared, List<ObjectBatch> batches) {
     List<FromManager> deltas = new ArrayList<>();
@@ -147,7 +163,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
       List<Payload> puts = new ArrayList<>();
       List<Id> deletes = new ArrayList<>();
       List<Long> hashes = new ArrayList<>();
-      List<Id> bases = new ArrayList<>(); // of one batch: only the last of differences is not full
+      // The bases of a message come from a single batch, because every batch of differences except
+      // the last fills a whole message.
+      List<Id> bases = new ArrayList<>();
       int size = 0;
       while (size < PART && rest.hasNext()) {
         ObjectBatch batch = rest.next();

@@ -36,12 +36,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Projects stored objects onto the fields that data planes need: no commands or variables, no
- * labels of users but those in host names, and nothing that changes while the traffic stays as it
- * is.
+ * Reduces stored objects to the fields that data planes need. The result has no commands, no
+ * environment variables, and no user labels except those that a host name template refers to.
+ * Fields that can change without affecting traffic are also removed, so that such changes cause no
+ * messages.
  */
 final class NetworkStateProjection {
-  /** The labels that data planes read. */
+  /** The prefixes of the labels that data planes read. */
   private static final List<String> LABELS =
       List.of("swarm4j.lb.", "swarm4j.dns.", NetworkLookup.ROUTER_LABEL);
 
@@ -49,12 +50,15 @@ final class NetworkStateProjection {
 
   private static final ContainerSpec NO_PROGRAM = ContainerSpec.of("none");
 
-  /** Data planes do not tell the steps before a task's start apart. */
+  /**
+   * The single status for all task states before {@code STARTING}, which data planes do not need to
+   * distinguish.
+   */
   private static final TaskStatus PREPARING = TaskStatus.of(TaskState.ASSIGNED, Instant.EPOCH, "");
 
   private NetworkStateProjection() {}
 
-  /** The excerpt of an object. */
+  /** Returns a copy of the object that has only the fields that data planes need. */
   static StoreObject of(StoreObject object) {
     if (object instanceof Task task) {
       return task(task);
@@ -91,8 +95,9 @@ final class NetworkStateProjection {
   }
 
   /**
-   * A worker that a new leader has not heard yet still carries traffic. To call it unknown would
-   * tell every worker about every other, twice at each election.
+   * Returns the node state to publish, in which an {@code UNKNOWN} worker appears as {@code READY}.
+   * A worker that has not reached a new leader yet still carries traffic. Publishing its real state
+   * would send every worker two updates about every other worker after each election.
    */
   private static Node.NodeState state(Node node) {
     boolean awaited =

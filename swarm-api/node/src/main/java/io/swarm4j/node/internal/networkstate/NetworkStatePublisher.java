@@ -26,19 +26,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes to each worker {@linkplain NetworkInterest the state that its data plane needs}. A
- * commit costs work for the workers that it concerns, and none for the others.
+ * Sends each worker {@linkplain NetworkInterest the part of the state that its data plane needs},
+ * and then the changes to that part.
  *
- * <p>After a publication to many workers it pauses, and publishes the commits of that time as one.
- * Otherwise each of thousands of nodes that connect would cost a message to all others. Belongs to
- * the manager's loop.
+ * <p>The publisher holds the subscriptions, indexed by topic, and a {@link NetworkStateTable} with
+ * the last published state. A commit therefore causes work only for the workers that it affects.
+ * All methods must be called on the manager's loop.
+ *
+ * <p>After sending an update to many workers, the publisher pauses, and combines the commits of the
+ * pause into one update. This delays changes, but without it each of thousands of connecting nodes
+ * would cause a message to all other nodes.
  */
 public final class NetworkStatePublisher {
-  /** The most workers that a publication may go to without a pause after it. */
+  /** The largest number of workers to which an update can be sent without a pause afterwards. */
   static final int FEW = 50;
 
   /**
-   * How many times as long changes of nodes alone are gathered: no stop of a task waits for them.
+   * The number of pauses for which changes that affect only nodes are held back. These changes can
+   * wait longer than others, because no task stop depends on them.
    */
   private static final int PAUSES_FOR_NODES = 10;
 
@@ -48,25 +53,28 @@ public final class NetworkStatePublisher {
   private final TopicIndex<NetworkSubscription> byTopic = new TopicIndex<>();
   private final Set<Id> changed = new LinkedHashSet<>();
 
-  /** Nodes whose interest may have changed. */
+  /** The nodes whose {@link NetworkInterest} may have changed since the last publication. */
   private final Set<NodeId> touched = new LinkedHashSet<>();
 
-  /** Null until a subscriber has a data plane. */
+  /** The last published state, or null until the first subscriber with a data plane needs it. */
   private @Nullable NetworkStateTable table;
 
-  /** Pauses that are left until changes of nodes alone are published. */
+  /** The number of pauses that remain until changes that affect only nodes are published. */
   private int pauses;
 
   private boolean urgent;
   private Timer pause = Timer.NONE;
 
-  /** Publishes the committed state that {@code views} gives. */
+  /** Creates a publisher for the committed state that {@code views} returns. */
   public NetworkStatePublisher(Loop loop, Supplier<View> views) {
     this.loop = loop;
     this.views = views;
   }
 
-  /** Brings a worker up to date, and keeps it so, instead of an earlier session of it. */
+  /**
+   * Sends a worker the current network state and subscribes it to changes. An earlier subscription
+   * of the same node is replaced.
+   */
   public void subscribe(NetworkSubscription subscription) {
     NetworkSubscription earlier = byNode.put(subscription.node, subscription);
     if (earlier != null) {
@@ -75,19 +83,25 @@ public final class NetworkStatePublisher {
     reconsider(subscription, null);
   }
 
-  /** Whether a session of this worker has a subscription. */
+  /** Returns whether the worker currently has a subscription. */
   public boolean serves(NodeId worker) {
     return byNode.containsKey(worker);
   }
 
-  /** Idempotent. */
+  /**
+   * Removes a subscription. Does nothing if the subscription has already been removed or replaced.
+   */
   public void unsubscribe(NetworkSubscription subscription) {
     if (byNode.remove(subscription.node, subscription)) {
       byTopic.remove(subscription, subscription.interest().topics());
     }
   }
 
-  /** Ends all subscriptions: a follower's state can change without commits, by a snapshot. */
+  /**
+   * Removes all subscriptions and the published state when this manager loses leadership. A
+   * snapshot can change a follower's state without commits, so the published state could not be
+   * kept up to date.
+   */
   public void reset() {
     List.copyOf(byNode.values()).forEach(this::unsubscribe);
     table = null;
@@ -95,7 +109,7 @@ public final class NetworkStatePublisher {
     touched.clear();
   }
 
-  /** Publishes a commit, now or after the pause. */
+  /** Publishes the changes of a commit, either immediately or after the current pause. */
   public void follow(Commit commit) {
     if (table == null && byNode.isEmpty()) {
       return;
@@ -114,7 +128,10 @@ public final class NetworkStatePublisher {
     publishIfDue();
   }
 
-  /** Traffic to its tasks is lost until the others know. */
+  /**
+   * Returns whether the address of a registered node has changed. Such a change is urgent, because
+   * traffic to the node's tasks is lost until the other nodes know the new address.
+   */
   private static boolean hasMoved(Node before, Node after) {
     return NetworkInterest.hasRegistered(before)
         && !(before.status().address().equals(after.status().address())
@@ -145,7 +162,9 @@ public final class NetworkStatePublisher {
     }
   }
 
-  /** Returns the number of workers that it concerns. */
+  /**
+   * Sends a publication to the workers that it affects, and returns the number of these workers.
+   */
   private int send(Publication publication) {
     Set<NetworkSubscription> told = new HashSet<>();
     for (NetworkSubscription each : takeTouched()) {
@@ -181,7 +200,7 @@ public final class NetworkStatePublisher {
     return taken;
   }
 
-  /** Notes whose interest an object that has changed bears on. */
+  /** Marks the nodes whose interest may be affected by the changed object. */
   private void touch(StoreObject object) {
     if (object instanceof Task task && task.nodeId() != null) {
       touched.add(task.nodeId());
@@ -191,9 +210,12 @@ public final class NetworkStatePublisher {
   }
 
   /**
-   * Whether the worker has another interest, under which it is now up to date.
+   * Recomputes a worker's interest and, if the interest has changed, sends the worker the objects
+   * that it now needs.
    *
-   * @param unsent null for a worker that was sent nothing yet
+   * @param unsent the publication that the worker has not been sent yet, or null if the worker has
+   *     been sent nothing so far
+   * @return whether the interest has changed, in which case the worker is now up to date
    */
   private boolean reconsider(NetworkSubscription subscription, @Nullable Publication unsent) {
     View view = table == null ? views.get() : table.view();

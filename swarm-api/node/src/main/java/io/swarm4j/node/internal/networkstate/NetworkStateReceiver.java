@@ -19,9 +19,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Applies on a worker what {@link NetworkStatePublisher} sends. It keeps the objects that it was
- * sent, also while the node follows a manager of its own, because the next session builds on them.
- * Not thread-safe.
+ * Applies the messages from {@link NetworkStatePublisher} to the state that a worker's data plane
+ * follows.
+ *
+ * <p>The receiver keeps all objects that it was sent, even while the data plane follows a manager
+ * in the same process. This costs memory, but lets the next session send only the differences. This
+ * class is not thread-safe, and the node calls it on its {@code -watch} loop.
  */
 public final class NetworkStateReceiver {
   static final Comparator<StoreObject> TASKS_LAST = Comparator.comparing(Task.class::isInstance);
@@ -29,19 +32,25 @@ public final class NetworkStateReceiver {
   private final FollowedState state;
   private final Map<Id, StoreObject> objects = new LinkedHashMap<>();
 
-  /** Of the objects that {@linkplain ObjectBatch#canBeBase can be bases}. */
+  /**
+   * The encoded form of each received task and service. The leader compresses the next version of
+   * such an object with this form {@linkplain ObjectBatch#canBeBase as the dictionary}.
+   */
   private final Map<Id, Payload> encodings = new HashMap<>();
 
   private long revisionOfParts = -1;
 
-  /** The revision that the objects are complete for; negative if for none. */
+  /**
+   * The revision for which {@code objects} is complete, or -1 before the first update and while
+   * further parts of an update are expected.
+   */
   private long complete = -1;
 
   public NetworkStateReceiver(FollowedState state) {
     this.state = state;
   }
 
-  /** Ignores messages that are about something else. */
+  /** Applies a network state message from the leader. Messages of other types are ignored. */
   public void handle(FromManager news) {
     if (news instanceof NetworkDelta delta) {
       Set<Integer> cleared = Set.copyOf(delta.cleared());
@@ -92,7 +101,10 @@ public final class NetworkStateReceiver {
     }
   }
 
-  /** The node's own manager has ended: what was sent meanwhile counts, unless that is older. */
+  /**
+   * Switches the data plane to the received objects after the node's own manager has stopped. Does
+   * nothing if these objects are incomplete, or older than the manager's last state.
+   */
   public void takeOver() {
     if (complete >= state.view().revision()) {
       restart();

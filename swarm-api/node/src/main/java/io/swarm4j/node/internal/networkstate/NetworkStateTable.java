@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state as it was last published, by topic. Each object is projected and encoded once, however
- * many workers get it. Not thread-safe.
+ * The network state as it was last published, indexed by topic and by checksum bucket. Each object
+ * is projected and encoded once, however many workers receive it. This class is not thread-safe.
  */
 final class NetworkStateTable {
   private final List<Map<Id, Row>> buckets =
@@ -39,7 +39,10 @@ final class NetworkStateTable {
   private View view;
   private NetworkInterest common;
 
-  /** An object as it is sent, with its hash for the {@link StateChecksums}. */
+  /**
+   * An object in the form in which it is sent to workers, with its bytes and its hash for the
+   * {@link StateChecksums}.
+   */
   record Encoded(StoreObject object, Payload bytes, long hash) {
     static Encoded of(StoreObject object) {
       byte[] bytes = ObjectBatch.FORMAT.encode(object);
@@ -47,7 +50,7 @@ final class NetworkStateTable {
     }
   }
 
-  /** One version of a projected object. */
+  /** One version of a projected object, with its topics and its cached encodings. */
   static final class Row {
     final StoreObject object;
     final Set<NetworkId> topics;
@@ -59,7 +62,10 @@ final class NetworkStateTable {
       this.topics = topics;
     }
 
-    /** What a worker gets of it; null if nothing. */
+    /**
+     * Returns the encoded object as a worker with the given interest receives it, or null if the
+     * worker does not need the object.
+     */
     @Nullable Encoded seenBy(NetworkInterest interest) {
       if (!interest.includes(object, topics)) {
         return null;
@@ -74,13 +80,19 @@ final class NetworkStateTable {
     }
   }
 
-  /** A row that has changed; null on the side on which no data plane needs the object. */
+  /**
+   * The old and new version of a changed row. A side is null if the object does not exist on that
+   * side, or no data plane needs it.
+   */
   record Update(@Nullable Row before, @Nullable Row after) {
     StoreObject latest() {
       return Objects.requireNonNull(after == null ? before : after).object;
     }
 
-    /** Whether a service concerns other workers from now on. */
+    /**
+     * Returns whether this update changes the topics of a service, and thus the set of workers that
+     * receive the service.
+     */
     boolean movesService() {
       return before != null
           && after != null
@@ -88,13 +100,16 @@ final class NetworkStateTable {
           && !before.topics.equals(after.topics);
     }
 
-    /** What it is to a worker that had one interest before, and has another after. */
+    /**
+     * Returns the change as seen by a worker whose interest is {@code former} before the update and
+     * {@code next} after it.
+     */
     Step seenBy(NetworkInterest former, NetworkInterest next) {
       return new Step(
           before == null ? null : before.seenBy(former), after == null ? null : after.seenBy(next));
     }
 
-    /** Those of both sides. */
+    /** Returns the union of the topics of the old and the new row. */
     Set<NetworkId> topics() {
       Set<NetworkId> topics = new HashSet<>(before == null ? Set.of() : before.topics);
       topics.addAll(after == null ? Set.of() : after.topics);
@@ -102,7 +117,9 @@ final class NetworkStateTable {
     }
 
     /**
-     * The topics whose subscribers may see a difference: a node joins an overlay unseen by others.
+     * Returns the topics whose subscribers may see a difference. If only a node's network
+     * attachments have changed, the result contains just the affected networks, so that workers on
+     * other networks are not notified.
      */
     Set<NetworkId> audience() {
       if (before != null
@@ -133,7 +150,7 @@ final class NetworkStateTable {
     return index.find(topics);
   }
 
-  /** The row of an object that always has one: the cluster, or a network. */
+  /** Returns the row of the cluster or of a network. These objects always have a row. */
   Row row(StoreObject object) {
     return Objects.requireNonNull(bucketOf(object.id()).get(object.id()));
   }
@@ -142,12 +159,15 @@ final class NetworkStateTable {
     return buckets.get(StateChecksums.bucket(id));
   }
 
-  /** What all workers get. */
+  /** Returns the interest that all workers with a data plane have in common. */
   NetworkInterest common() {
     return common;
   }
 
-  /** One bucket of what all workers get, for one that has nothing of it. */
+  /**
+   * Returns a cached batch with the objects of one bucket that all workers receive. The batch is
+   * meant for a worker that has no objects in this bucket.
+   */
   ObjectBatch commonBucket(int bucket) {
     return commonBuckets.computeIfAbsent(
         bucket,
@@ -160,16 +180,17 @@ final class NetworkStateTable {
   }
 
   /**
-   * Moves on to a later state.
+   * Updates the table to a later state, and returns the rows that have changed.
    *
-   * @param changed every object that was written or deleted since the last one
+   * @param changed the ids of all objects that were written or deleted since the previous state
    */
   Collection<Update> advance(View later, Set<Id> changed) {
     view = later;
     Map<Id, Update> updates = new LinkedHashMap<>();
     Consumer<Update> note = update -> updates.put(update.latest().id(), update);
     changed.stream().filter(id -> !(id instanceof TaskId)).forEach(id -> refresh(id, note));
-    // A service names its networks, so its topics change when one of them comes or goes.
+    // A service refers to its networks by name, so its topics change when such a network is created
+    // or removed.
     List<String> scopes =
         updates.values().stream()
             .map(Update::latest)

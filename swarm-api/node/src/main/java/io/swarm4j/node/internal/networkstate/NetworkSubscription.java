@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One session's subscription to the network state. Belongs to the manager's loop. */
+/**
+ * The subscription of one worker session to the network state. It must be used only on the
+ * manager's loop.
+ */
 public final class NetworkSubscription {
   final NodeId node;
   private final boolean resumable;
@@ -16,10 +19,13 @@ public final class NetworkSubscription {
   private NetworkInterest interest = NetworkInterest.NONE;
 
   /**
-   * Sends nothing before it is {@linkplain NetworkStatePublisher#subscribe subscribed}.
+   * Creates a subscription that sends nothing until it is {@linkplain
+   * NetworkStatePublisher#subscribe registered}.
    *
-   * @param resumable whether the worker reads a {@link FromManager.NetworkDelta} of this version
-   * @param known what it has of an earlier session; null if nothing
+   * @param resumable whether the worker understands the current format of {@link
+   *     FromManager.NetworkDelta}
+   * @param known the checksums of the state that the worker has from an earlier session, or null if
+   *     it has none
    */
   public NetworkSubscription(
       NodeId node,
@@ -36,7 +42,10 @@ public final class NetworkSubscription {
     return interest;
   }
 
-  /** Sends what a publication changes under the same interest; whether that is anything. */
+  /**
+   * Sends the worker the changes of a publication that match its current interest, and returns
+   * whether any message was sent.
+   */
   boolean follow(Publication publication) {
     List<FromManager> messages = publication.messagesFor(interest, resumable);
     messages.forEach(worker);
@@ -44,9 +53,11 @@ public final class NetworkSubscription {
   }
 
   /**
-   * Sends what the worker lacks under another interest.
+   * Switches the worker to a new interest, and sends the changes that bring the worker up to date
+   * under that interest.
    *
-   * @param unsent the table's last step; null for a worker that was sent nothing yet
+   * @param unsent the table's latest publication, which the worker has not been sent yet, or null
+   *     if the worker has been sent nothing so far
    */
   void changeTo(NetworkInterest next, NetworkStateTable table, @Nullable Publication unsent) {
     NetworkMessages messages = new NetworkMessages(table, next, resumable);

@@ -25,20 +25,28 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes to a worker's objects, ready to be sent to any number of workers.
+ * A compressed batch of changes to a worker's network state. The same batch can be sent to any
+ * number of workers.
  *
- * @param size how many objects change
- * @param puts the encoded objects, one after the other, in the format of zlib
- * @param hashes what to toggle in the worker's {@link StateChecksums}
- * @param bases the objects whose previous encodings are the preset dictionary of {@code puts}
+ * @param size the number of changed objects
+ * @param puts the concatenated encodings of the new and changed objects, compressed with zlib
+ * @param hashes the hashes that the worker must toggle in its {@link StateChecksums}
+ * @param bases the ids of the objects whose previous encodings form the preset dictionary of {@code
+ *     puts}
  */
 record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, List<Id> bases) {
-  /** How far back zlib refers, with room for what is new. */
+  /**
+   * The maximum size of the preset dictionary. It is smaller than zlib's 32 KiB window, to leave
+   * room for the new data.
+   */
   private static final int MAX_DICTIONARY_BYTES = 24 << 10;
 
   static final RecordMarshaller<StoreObject> FORMAT = new RecordMarshaller<>(StoreObject.class);
 
-  /** What a worker has of an object, and what it shall have; null for nothing. */
+  /**
+   * The version of an object that a worker has, and the version that it should have. Null means
+   * that the worker has, or should have, no such object.
+   */
   record Step(@Nullable Encoded from, @Nullable Encoded to) {
     boolean changes() {
       return from == null ? to != null : to == null || from.hash() != to.hash();
@@ -58,17 +66,26 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
     }
   }
 
-  /** Whether a worker keeps the encoding of an object, as the base of its next version. */
+  /**
+   * Returns whether workers keep the encoding of this object, so that it can serve as the
+   * compression dictionary for the object's next version.
+   */
   static boolean canBeBase(StoreObject object) {
     return object instanceof Task || object instanceof Service;
   }
 
-  /** With each object in full. */
+  /**
+   * Creates a batch that contains each object in full, so that the worker needs no previous version
+   * to read it.
+   */
   static ObjectBatch of(List<Step> steps) {
     return of(steps, List.of());
   }
 
-  /** With tasks and services as their difference to what the worker has. */
+  /**
+   * Creates a batch in which tasks and services are compressed against the versions that the worker
+   * already has.
+   */
   static ObjectBatch differences(List<Step> steps) {
     List<Encoded> bases = new ArrayList<>();
     int room = MAX_DICTIONARY_BYTES;
@@ -101,7 +118,8 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
     }
     int level = bases.isEmpty() ? Deflater.BEST_SPEED : Deflater.DEFAULT_COMPRESSION;
     byte[] dictionary = dictionary(bases.stream().map(Encoded::bytes).toList());
-    // A compressed size would tell how much a key has in common with the names beside it.
+    // A batch with keys is not compressed, because the compressed size would reveal how much a key
+    // has in common with the names next to it.
     return new ObjectBatch(
         steps.size(),
         pack(puts, hasKeys ? Deflater.NO_COMPRESSION : level, dictionary),
@@ -133,10 +151,10 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
   }
 
   /**
-   * Reads {@link #puts}.
+   * Decompresses and decodes the {@link #puts} of a batch.
    *
-   * @param bases the encodings that the worker has of {@link #bases}
-   * @param reader gets each object with its encoding
+   * @param bases the worker's encodings of the objects that are listed in {@link #bases}
+   * @param reader receives each decoded object together with its encoding
    */
   static void unpack(Payload puts, List<Payload> bases, BiConsumer<StoreObject, byte[]> reader) {
     Inflater inflater = new Inflater();
@@ -148,7 +166,8 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
         int length = inflater.inflate(chunk);
         plain.write(chunk, 0, length);
         if (inflater.needsDictionary()) {
-          inflater.setDictionary(dictionary(bases)); // zlib checks that it is the leader's
+          // zlib verifies that this is the dictionary that the leader used.
+          inflater.setDictionary(dictionary(bases));
         } else if (length == 0 && !inflater.finished()) {
           throw new DataFormatException("it ends early");
         }

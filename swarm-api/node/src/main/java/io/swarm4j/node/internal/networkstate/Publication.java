@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One step of the table. Workers that see it alike share its messages. Not thread-safe. */
+/**
+ * One set of updates to the {@link NetworkStateTable}, with the messages that deliver it. Workers
+ * that see the same changes share the same messages. This class is not thread-safe.
+ */
 final class Publication {
   private final NetworkStateTable table;
   private final TopicIndex<Update> updates = new TopicIndex<>();
   private final Map<NetworkMessages, List<FromManager>> made = new HashMap<>();
 
-  /** The topics that decide how a worker sees the updated objects. */
+  /** The topics of all updated objects. A worker's other topics have no effect on its messages. */
   private final Set<NetworkId> deciding = new HashSet<>();
 
   private final boolean hasNetworks;
@@ -31,7 +34,7 @@ final class Publication {
     }
   }
 
-  /** The topics whose subscribers it may concern. */
+  /** Returns the topics whose subscribers may be affected by this publication. */
   Set<NetworkId> audience() {
     return updates.topics();
   }
@@ -42,14 +45,20 @@ final class Publication {
         messages -> messages.follow(updates.find(messages.interest().topics())));
   }
 
-  /** The updates that may concern a worker whose interest changes. */
+  /**
+   * Returns the updates that may affect a worker whose interest changes from {@code former} to
+   * {@code next}.
+   */
   List<Update> updatesFor(NetworkInterest former, NetworkInterest next) {
     Set<NetworkId> topics = new HashSet<>(former.topics());
     topics.addAll(next.topics());
     return updates.find(topics);
   }
 
-  /** An interest without what makes no difference here. */
+  /**
+   * Removes the parts of an interest that are irrelevant to this publication, so that more workers
+   * can share the same messages.
+   */
   private NetworkInterest narrowed(NetworkInterest interest) {
     Set<NetworkId> topics = new HashSet<>(interest.topics());
     topics.retainAll(deciding);

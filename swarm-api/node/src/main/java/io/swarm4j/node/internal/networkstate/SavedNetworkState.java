@@ -40,32 +40,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps on disk what a node's data plane knows, for tasks that outlive the node's process: started
- * again without a manager, the node continues from there.
+ * Saves a node's network state to disk, for tasks that outlive the node's process. If the node
+ * restarts and cannot reach a manager, its data plane continues from the saved state.
  *
- * <p>The file holds the keys of encrypted overlays, so it is sealed with the node's own key, which
- * a locked manager does not have. It counts only until the machine is restarted.
+ * <p>The file contains the keys of encrypted overlay networks. It is therefore encrypted with the
+ * node's private key, which a locked manager cannot read. The file is valid only until the machine
+ * reboots.
  */
 public final class SavedNetworkState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SavedNetworkState.class);
   private static final RecordMarshaller<FromManager> FORMAT =
       new RecordMarshaller<>(FromManager.class);
 
-  /** How long a manager has to tell the current state, which spares the plane a step back. */
+  /**
+   * How long to wait for the current state from a manager before the saved state is loaded. Waiting
+   * avoids briefly applying an outdated state.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** While the state stays as it is, the node may still get another key. */
+  /**
+   * How often to check while the state does not change. The check is needed because the node may
+   * get a new private key, with which the file must be encrypted again.
+   */
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * A large state is saved less often. The pause follows its size and not the time of the last
-   * write, which is long on a busy machine, where a crash is most likely.
+   * The pause between two saves for each saved object, so that a large state is saved less often.
+   * The pause does not depend on the duration of the last write, because writes are slow on a busy
+   * machine, where a crash is most likely.
    */
   private static final Duration REST_PER_OBJECT = Duration.ofNanos(200_000);
 
-  /** Below all that a manager can tell, even one that was restored from a backup. */
+  /**
+   * The revision of the saved state. It is lower than any revision that a manager sends, even a
+   * manager that was restored from a backup.
+   */
   private static final long REVISION = 1;
 
   private final Path file;
@@ -82,10 +93,11 @@ public final class SavedNetworkState implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Does nothing before {@link #start}.
+   * Creates an instance that does nothing until {@link #start} is called.
    *
-   * @param loop may block
-   * @param needed whether a restart could leave the node with tasks but without the state
+   * @param loop runs the file operations, and must allow blocking
+   * @param needed returns whether a restart could leave the node with running tasks but without the
+   *     network state
    */
   public SavedNetworkState(
       Path file, NodeTls.Source own, FollowedState state, Loop loop, BooleanSupplier needed) {
@@ -142,7 +154,10 @@ public final class SavedNetworkState implements AutoCloseable {
     loop.schedule(rest.compareTo(PERIOD) > 0 ? rest : PERIOD, this::check);
   }
 
-  /** For the first change only: a busy state is checked by time, not for each commit. */
+  /**
+   * Waits for the next change of an idle state, or for a timeout, and then triggers one check. A
+   * busy state is checked on a timer instead of after each commit.
+   */
   private final class Wait implements ChangeFeed.Listener {
     private Timer timer = Timer.NONE;
     private @Nullable AutoCloseable watch;
@@ -151,7 +166,9 @@ public final class SavedNetworkState implements AutoCloseable {
       timer = loop.schedule(IDLE_PERIOD, this::end);
       watch = state.feed().follow(from.revision(), loop, this);
       if (state.view() != from) {
-        end(); // a state that starts afresh may have the same revision
+        // A state that was replaced as a whole may have the same revision, so the feed would not
+        // report it.
+        end();
       }
     }
 
@@ -205,7 +222,10 @@ public final class SavedNetworkState implements AutoCloseable {
     }
   }
 
-  /** Deletes the file: the node has ended its tasks. Any thread. */
+  /**
+   * Stops saving and deletes the file, because the node has stopped its tasks. This method can be
+   * called from any thread.
+   */
   @Override
   public synchronized void close() throws IOException {
     closed = true;

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds objects, changes or workers by their {@linkplain NetworkInterest topics}. Not thread-safe.
+ * An index that finds objects, updates or subscriptions by their {@linkplain NetworkInterest
+ * topics}. This class is not thread-safe.
  */
 final class TopicIndex<T> {
   private final Map<NetworkId, Set<T>> byTopic = new HashMap<>();
@@ -28,12 +29,12 @@ final class TopicIndex<T> {
     }
   }
 
-  /** The topics that have members. */
+  /** Returns the topics that have at least one member. */
   Set<NetworkId> topics() {
     return byTopic.keySet();
   }
 
-  /** Each member of any of the topics, once. */
+  /** Returns the members of all given topics, without duplicates. */
   List<T> find(Set<NetworkId> topics) {
     Set<T> found = new LinkedHashSet<>();
     topics.forEach(topic -> found.addAll(byTopic.getOrDefault(topic, Set.of())));

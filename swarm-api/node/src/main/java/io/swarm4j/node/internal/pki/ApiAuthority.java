@@ -22,14 +22,15 @@ import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs the certificates of the Engine API. Those of clients are good for clients only, and those
- * of servers for servers only. Immutable.
+ * Issues the TLS certificates of the Engine API. A client certificate is valid only for client
+ * authentication, and a server certificate only for server authentication. This record is
+ * immutable.
  */
 public record ApiAuthority(ClientAuthority stored, Time time) {
   private static final X500Principal ROOT = new X500Principal("CN=swarm4j-api-ca");
   private static final X500Principal SERVER = new X500Principal("CN=swarm4j-api");
 
-  /** Makes a root. */
+  /** Creates a new root certificate and key for the Engine API. */
   public static ClientAuthority create(Time time) {
     KeyPair pair = CertificateAuthority.newKey();
     return new ClientAuthority(
@@ -38,12 +39,15 @@ public record ApiAuthority(ClientAuthority stored, Time time) {
         List.of());
   }
 
-  /** Whether a certificate claims to be from such an authority, of this swarm or another one. */
+  /**
+   * Returns whether the certificate names the Engine API authority of any swarm as its issuer. The
+   * signature is not verified.
+   */
   public static boolean isIssuerOf(X509Certificate certificate) {
     return certificate.getIssuerX500Principal().equals(ROOT);
   }
 
-  /** The id of the scope that a client's certificate names; empty for the default scope. */
+  /** Returns the scope id in a client certificate, or an empty string for the default scope. */
   public static String scopeOf(X509Certificate client) {
     RDN[] units =
         X500Name.getInstance(client.getSubjectX500Principal().getEncoded()).getRDNs(BCStyle.OU);
@@ -55,9 +59,9 @@ public record ApiAuthority(ClientAuthority stored, Time time) {
   }
 
   /**
-   * Certifies the key of a client.
+   * Issues a client certificate for the given public key, valid until {@code end}.
    *
-   * @param scope null for the default scope
+   * @param scope the client's scope, or null for the default scope
    */
   public X509Certificate client(PublicKey key, String name, @Nullable ScopeId scope, Instant end) {
     String subject = "CN=" + Rdn.escapeValue(name) + (scope == null ? "" : ",OU=" + scope);
@@ -65,9 +69,9 @@ public record ApiAuthority(ClientAuthority stored, Time time) {
   }
 
   /**
-   * Certifies the key of a server.
+   * Issues a server certificate for the given public key, valid until {@code end}.
    *
-   * @param hosts its names and addresses
+   * @param hosts the host names and IP addresses of the server
    */
   public X509Certificate server(PublicKey key, Collection<String> hosts, Instant end) {
     List<GeneralName> names =

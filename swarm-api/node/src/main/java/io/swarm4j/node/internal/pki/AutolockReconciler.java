@@ -17,16 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the encryption of a manager's keys on disk with the swarm's autolock setting. A log
- * that is read again shows keys of the past first: the disk follows once this manager has caught
- * up. On the manager's loop only.
+ * Keeps the encryption of a manager's keys on disk in line with the swarm's autolock setting.
+ *
+ * <p>While the manager replays its log, the state shows outdated unlock keys. The files are
+ * therefore changed only after the manager has caught up. Except for {@link #finish}, all methods
+ * must be called on the manager's loop.
  */
 public final class AutolockReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(AutolockReconciler.class);
   private static final Duration RETRY = Duration.ofSeconds(2);
   private static final int LAST_SECONDS = 5;
 
-  /** Locks the disk with a key, or opens it for good; completes with whether that is news. */
+  /**
+   * Encrypts the manager's keys on disk with an unlock key, or removes that encryption if the key
+   * is null. The returned stage says whether any file was changed.
+   */
   public interface Disk {
     CompletionStage<Boolean> lock(@Nullable UnlockKey key);
   }
@@ -42,10 +47,11 @@ public final class AutolockReconciler {
   private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
   /**
-   * Does nothing yet.
+   * Creates a reconciler that does nothing until the manager has caught up.
    *
-   * @param barrier completes once this manager has all that was committed when it was asked
-   * @param changed called when the disk was locked otherwise than before
+   * @param barrier returns a stage that completes once this manager has every entry that was
+   *     committed before the call
+   * @param changed is called after the encryption of the files has changed
    */
   public AutolockReconciler(
       Manager manager, Disk disk, Supplier<CompletionStage<Void>> barrier, Runnable changed) {
@@ -55,7 +61,10 @@ public final class AutolockReconciler {
     this.changed = changed;
   }
 
-  /** Looks whether this manager has caught up; until it has, to be called again and again. */
+  /**
+   * Checks whether this manager has caught up with the log. The caller must repeat this call
+   * periodically, and it does nothing once the manager has caught up.
+   */
   public void poll() {
     if (!current) {
       barrier
@@ -69,13 +78,16 @@ public final class AutolockReconciler {
     }
   }
 
-  /** The state is that of the swarm from now on. */
+  /** Records that the manager's replica is now current, and applies the autolock setting. */
   public void caughtUp() {
     current = true;
     follow();
   }
 
-  /** Makes the disk as the state wants it, unless it is so or is being made so. */
+  /**
+   * Applies the state's unlock key to the files on disk, unless the key has already been applied or
+   * a change is in progress.
+   */
   public void follow() {
     Payload wanted = manager.store().view().cluster().unlockKey();
     if (!current || busy || settled && Objects.equals(wanted, settledOn)) {
@@ -89,8 +101,9 @@ public final class AutolockReconciler {
   }
 
   /**
-   * Lets the disk be locked if that has begun: who has the unlock key counts on it, even if this
-   * manager ends at once. Blocks for that moment; any thread but the loop's.
+   * Waits up to five seconds for a change that is in progress. A user who has received the unlock
+   * key expects the files to be locked, even if the manager stops immediately. This method must not
+   * be called on the manager's loop.
    */
   public void finish() {
     try {
@@ -104,7 +117,7 @@ public final class AutolockReconciler {
 
   private void locked(@Nullable Payload key, @Nullable Boolean news, @Nullable Throwable failure) {
     if (failure instanceof RejectedExecutionException) {
-      return; // this manager ends
+      return; // The manager is shutting down.
     }
     if (failure != null) {
       LOG.error(

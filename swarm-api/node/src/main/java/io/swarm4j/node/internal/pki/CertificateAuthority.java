@@ -48,10 +48,11 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * Issues X.509 certificates with Docker's parameters: curve P-256, a root that is valid for twenty
- * years, and node certificates backdated by an hour against clock skew.
+ * Issues X.509 certificates with Docker's parameters. Keys use the curve P-256, a root is valid for
+ * twenty years, and certificates are backdated by an hour to tolerate clock skew.
  *
- * <p>Immutable.
+ * <p>An instance holds a root certificate, its private key, and the chain that is appended to each
+ * issued certificate. This class is immutable and thread-safe.
  */
 public final class CertificateAuthority {
   private static final int MIN_RSA_BITS = 2048;
@@ -59,12 +60,15 @@ public final class CertificateAuthority {
   private static final Duration ROOT_LIFE = Duration.ofDays(20 * 365);
   static final Duration BACKDATED = Duration.ofHours(1);
 
-  /** When a certificate was made; what another authority signed may seem newer than it is. */
+  /**
+   * Returns the time at which a certificate was issued, assuming that it was backdated by an hour.
+   * A certificate from another authority may appear newer than it is.
+   */
   static Instant issued(X509Certificate certificate) {
     return certificate.getNotBefore().toInstant().plus(BACKDATED);
   }
 
-  /** The least that is left of a root that a swarm changes to. */
+  /** The minimum remaining validity of a root certificate that a user supplies. */
   private static final Duration MIN_ROOT_LIFE = Duration.ofDays(365);
 
   private final X509Certificate root;
@@ -73,10 +77,10 @@ public final class CertificateAuthority {
   private final Time time;
 
   /**
-   * An authority with the key of {@code root}.
+   * Creates an authority that signs with the key of {@code root}.
    *
-   * @param path what is appended to each certificate that it issues: those that lead from its key
-   *     to the root that nodes trust, that one included
+   * @param path the certificates that are appended to each issued certificate; they lead from this
+   *     authority's key to the root that nodes trust, and include that root
    */
   CertificateAuthority(
       X509Certificate root, PrivateKey key, List<X509Certificate> path, Time time) {
@@ -86,7 +90,7 @@ public final class CertificateAuthority {
     this.time = time;
   }
 
-  /** An authority with a new root. */
+  /** Creates an authority with a new key and a self-signed root certificate. */
   public static CertificateAuthority create(Time time) {
     KeyPair pair = newKey();
     X509Certificate root = selfSigned(ROOT, pair, time.now());
@@ -106,10 +110,11 @@ public final class CertificateAuthority {
   }
 
   /**
-   * An authority that a user brings along.
+   * Creates an authority from a root certificate and private key that a user supplies in PEM
+   * format.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if the certificate is not fit to be a root, or
-   *     the key is not its own
+   * @throws io.swarm4j.model.InvalidSpecException if the certificate is not suitable as a root, or
+   *     the key does not belong to the certificate
    */
   public static CertificateAuthority of(String rootPem, String keyPem, Time time) {
     List<X509Certificate> given =
@@ -147,7 +152,10 @@ public final class CertificateAuthority {
     return new CertificateAuthority(root, key, List.of(root), time);
   }
 
-  /** Tells nothing of what can not be read: it may be a secret. */
+  /**
+   * Runs a PEM parser, and converts its failure to a fault for {@code field}. The fault does not
+   * quote the input, which may be a secret.
+   */
   private static <T> T read(Supplier<T> parser, String field, String accepted) {
     try {
       return parser.get();
@@ -178,7 +186,7 @@ public final class CertificateAuthority {
     return key;
   }
 
-  /** A key for a node. */
+  /** Generates a new P-256 key pair. */
   public static KeyPair newKey() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -189,7 +197,7 @@ public final class CertificateAuthority {
     }
   }
 
-  /** Asks for a certificate for a key, in PKCS#10. */
+  /** Creates a PKCS#10 certificate signing request for the key pair. */
   public static byte[] request(KeyPair pair) {
     try {
       return new JcaPKCS10CertificationRequestBuilder(
@@ -202,16 +210,19 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Certifies a node's key.
+   * Issues a node certificate for the key in a PKCS#10 request.
    *
-   * @return the node's certificate, then those that lead to the root
+   * @return the node's certificate, followed by the chain to the root
    * @throws PermissionDeniedException if the request does not prove that the node owns the key
    */
   public List<X509Certificate> issue(byte[] request, NodeIdentity identity, Duration life) {
     return certify(requestedKey(request), identity, life);
   }
 
-  /** The same for a key that was made here, and needs no proof. */
+  /**
+   * Issues a node certificate for a key that was generated in this process, and therefore needs no
+   * proof of ownership. Returns the certificate, followed by the chain to the root.
+   */
   public List<X509Certificate> certify(PublicKey nodeKey, NodeIdentity identity, Duration life) {
     Instant now = time.now();
     X509Certificate certificate =
@@ -245,7 +256,10 @@ public final class CertificateAuthority {
     }
   }
 
-  /** Certifies another root's key, so that those who trust this root believe the other. */
+  /**
+   * Cross-signs another root certificate, so that nodes that trust this root also accept the
+   * certificates issued by the other root.
+   */
   X509Certificate crossSign(X509Certificate other) {
     Instant now = time.now();
     return sign(
@@ -259,10 +273,10 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Makes a certificate.
+   * Builds and signs a certificate.
    *
-   * @param purposes what it is good for; none for that of an authority
-   * @param names the alternative names of its subject
+   * @param purposes the extended key usages, or an empty list for a CA certificate
+   * @param names the subject alternative names
    */
   static X509Certificate sign(
       Subject issuer,
@@ -284,7 +298,9 @@ public final class CertificateAuthority {
               subject.key());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
       builder.addExtension(Extension.subjectKeyIdentifier, false, subject.keyId());
-      builder.addExtension( // RFC 5280, 4.2.1.1; strict clients refuse a certificate without it
+      // RFC 5280, section 4.2.1.1, requires this extension, and strict clients reject a certificate
+      // without it.
+      builder.addExtension(
           Extension.authorityKeyIdentifier,
           false,
           new AuthorityKeyIdentifier(issuer.keyId().getKeyIdentifier()));

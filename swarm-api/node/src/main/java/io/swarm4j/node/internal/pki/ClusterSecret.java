@@ -21,12 +21,15 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secrets by which the members of a cluster know each other, and the proofs of them.
+ * Holds the shared secrets with which the managers of a member list authenticate each other, and
+ * creates and verifies proofs of these secrets.
  *
- * <p>A proof is an HMAC-SHA-256, under a key that PBKDF2 derives from a secret, over the prover's
- * side, a nonce of each side, and the certificates of both ends of the TLS connection (as in
- * SCRAM's channel binding, RFC 5802 and 5929). TLS has shown that each end owns the key of its
- * certificate, so a proof is void on every other connection. Thread-safe.
+ * <p>A proof is an HMAC-SHA-256 under a key that PBKDF2 derives from a secret. It covers the
+ * prover's side, a nonce from each side, and the certificates of both ends of the TLS connection.
+ * This is channel binding as in SCRAM (RFC 5802 and RFC 5929). TLS has shown that each end owns the
+ * key of its certificate, so a proof is useless on any other connection.
+ *
+ * <p>This class is thread-safe.
  */
 public final class ClusterSecret {
   private static final int MIN_LENGTH = 16;
@@ -45,25 +48,32 @@ public final class ClusterSecret {
 
   private final List<SecretKeySpec> keys;
 
-  /** Who proves, so that a proof cannot be sent back as the answer. */
+  /**
+   * The side of the connection that creates a proof. Each proof includes its side, so that an
+   * attacker cannot send a proof back as the response.
+   */
   public enum Side {
     CLIENT,
     SERVER
   }
 
-  /** What a proof is bound to. */
+  /** The certificates and nonces of the connection to which a proof is bound. */
   public record Session(
       Certificate client, Certificate server, Payload clientNonce, Payload serverNonce) {}
 
-  /** Derives the keys of secrets that {@link #check} has accepted; takes about 0.1 s for each. */
+  /**
+   * Derives a key from each secret, which takes about 0.1 seconds per secret. The secrets must have
+   * passed {@link #check}.
+   */
   public ClusterSecret(List<String> secrets) {
     keys = secrets.stream().map(ClusterSecret::derive).toList();
   }
 
   /**
-   * Refuses secrets that are unfit, without showing them.
+   * Validates the number and length of the secrets, and rejects unresolved placeholders. Error
+   * messages do not contain the secrets.
    *
-   * @return the secrets without the white space around them, which files often add
+   * @return the distinct secrets without surrounding white space, which files often add
    */
   public static List<String> check(List<String> secrets) {
     List<String> stripped = secrets.stream().map(String::strip).distinct().toList();
@@ -91,11 +101,13 @@ public final class ClusterSecret {
   }
 
   /**
-   * Why a secret that {@link #check} accepts is probably a mistake, which leaves a cluster with one
-   * that can be guessed. It is not refused, because clusters exist that have it.
+   * Returns a warning if a secret looks like a file name or an unexpanded variable, which would
+   * make it easy to guess. Such a secret is not rejected, because existing clusters use such
+   * secrets.
    */
   public static Optional<String> warning(String secret) {
-    // One in 64 random secrets in Base64 begins with a slash; those have capitals.
+    // One in 64 random Base64 secrets begins with a slash. Capital letters distinguish such a
+    // secret from a path.
     boolean path =
         FILE.matcher(secret).matches()
             && !(secret.matches("[A-Za-z0-9/]*[A-Z][A-Za-z0-9/]*") && !new File(secret).exists());
@@ -120,16 +132,16 @@ public final class ClusterSecret {
     return new Payload(bytes.array());
   }
 
-  /** One proof for each secret. */
+  /** Returns one proof for each configured secret. */
   public List<Payload> prove(Side side, Session session) {
     return keys.stream().map(key -> proof(key, side, session)).toList();
   }
 
   /**
-   * Checks the proofs of the other side.
+   * Verifies the proofs that the other side has sent.
    *
-   * @return the proof that answers them, of the first secret that both have; null if they have none
-   *     in common
+   * @return this side's proof of the first secret that both sides share, or null if they share no
+   *     secret
    */
   public @Nullable Payload verify(Side other, Session session, List<Payload> proofs) {
     for (SecretKeySpec key : keys) {

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the data keys of the Raft log for a manager that missed a key rotation; they come with a
- * certificate, which is not used. Blocks while it asks; thread-safe.
+ * Fetches the encryption keys of the Raft log for a manager that missed a key rotation. The keys
+ * are requested through a certificate renewal, and the certificate in the response is discarded.
+ * This class is thread-safe, and {@link #get} blocks until the leader responds.
  */
 public final class MissingKeys implements Supplier<KeyRing> {
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -35,11 +35,16 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS 1.3 between nodes, by identity instead of by host name.
+ * Creates the contexts for mutual TLS 1.3 between nodes. Peers are verified by the node identity in
+ * their certificate, not by host name.
  *
- * <p>Credentials are asked for at each handshake, so that renewed ones are in force at once. A
- * server takes any certificate that the caller owns the key of, or none, and leaves the judgement
- * to each call, which can answer with a reason; a client talks to managers of its swarm only.
+ * <p>The contexts read the node's current credentials for each new connection, so a renewed
+ * certificate takes effect immediately. This class has no state, and the contexts are thread-safe.
+ *
+ * <p>A server accepts any client certificate, or none, during the handshake, and authorizes each
+ * call instead. Strangers can therefore complete a handshake, but a rejected node learns the
+ * reason. A client checks the server during the handshake, and normally accepts only a manager of
+ * its own swarm.
  */
 public final class NodeTls {
 
@@ -50,37 +55,50 @@ public final class NodeTls {
 
   private NodeTls() {}
 
-  /** Where the credentials of the moment come from. */
+  /** Supplies a node's current TLS credentials. */
   public interface Source {
     NodeCredentials credentials();
   }
 
-  /** For a node that is called. */
+  /**
+   * Returns a server context that accepts any client. The caller must authorize each call
+   * separately.
+   */
   public static SslContext server(Source own) {
     return build(
         SslContextBuilder.forServer(new OwnKey(own)).clientAuth(ClientAuth.OPTIONAL),
         new JudgedLater());
   }
 
-  /** For a node that is part of a swarm. */
+  /**
+   * Returns a supplier of client contexts that accept only managers of this node's swarm. The
+   * supplier creates a new context whenever the node's credentials change.
+   */
   public static Supplier<SslContext> client(Source own, Time time) {
     return new OfTheMoment(own, time);
   }
 
-  /** For a node that calls another one, whatever the role of that. */
+  /**
+   * Returns a client context that accepts only the node {@code other} of this swarm, whatever its
+   * role.
+   */
   public static SslContext peer(Source own, Time time, NodeId other) {
     return client(new OwnKey(own), new OneNode(own, time, other));
   }
 
   /**
-   * For a member that greets another one. It takes any certificate, to which the proofs of the
-   * {@link ClusterSecret} are then bound.
+   * Returns a client context for contacting another manager from the member list. The context
+   * accepts any server certificate, because the peer is authenticated by a {@link ClusterSecret}
+   * proof that is bound to the certificate.
    */
   public static SslContext meeting(Source own) {
     return client(new OwnKey(own), new JudgedLater());
   }
 
-  /** For a node that joins and knows nothing but a token. */
+  /**
+   * Returns a client context for a joining node, which has no certificate yet. The context accepts
+   * only a manager whose root certificate matches the fingerprint in the join token.
+   */
   public static Supplier<SslContext> joining(JoinToken token, Time time) {
     SslContext context = client(null, new ManagersByToken(token, time));
     return () -> context;
@@ -104,16 +122,19 @@ public final class NodeTls {
   }
 
   /**
-   * For the log that managers replicate among themselves.
+   * Returns the TLS settings for Raft connections between managers.
    *
-   * @param standing whether the owner of a certificate is a manager now
+   * @param standing returns, for a certificate, a check of whether its owner is currently a manager
    */
   public static RaftTls raft(
       Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {
     return new RaftTls(new OwnKey(own), new PresentManagers(own, time, standing), standing);
   }
 
-  /** Refuses who is no manager of that swarm. */
+  /**
+   * Checks that the peer's certificate has the manager role and, unless {@code swarm} is null,
+   * belongs to that swarm.
+   */
   private static void requireManager(NodeIdentity peer, @Nullable ClusterId swarm)
       throws CertificateException {
     if (swarm != null && !peer.cluster().equals(swarm)) {
@@ -126,8 +147,9 @@ public final class NodeTls {
   }
 
   /**
-   * One context per credentials: TLS resumes the sessions of a context, and a resumed session
-   * continues under the certificate that it began with.
+   * Caches a client context, and replaces it when the node's credentials change. A new context is
+   * needed because TLS resumes the sessions of a context, and a resumed session keeps its original
+   * certificate.
    */
   private static final class OfTheMoment implements Supplier<SslContext> {
     private final Source own;
@@ -192,7 +214,8 @@ public final class NodeTls {
     }
 
     /**
-     * With all roots that the node trusts, for a joining node that knows but one of them by its
+     * Returns the node's certificate chain, followed by all roots that the node trusts. The roots
+     * are included because a joining node recognizes only the root whose fingerprint is in its
      * token.
      */
     @Override
@@ -209,7 +232,10 @@ public final class NodeTls {
     }
   }
 
-  /** What all trust managers here have in common: host names and issuer lists play no part. */
+  /**
+   * The base class of the trust managers for nodes, which check only the certificate chain. Host
+   * names and lists of accepted issuers are not used.
+   */
   private abstract static class Judge extends X509ExtendedTrustManager {
 
     abstract void judge(X509Certificate[] chain) throws CertificateException;
@@ -256,11 +282,14 @@ public final class NodeTls {
     }
   }
 
-  /** Lets every certificate in, for {@code AuthInterceptor} judges each call. */
+  /**
+   * A trust manager that accepts every certificate. The peer is authenticated after the handshake,
+   * by {@code AuthInterceptor} or by a proof of the cluster secret.
+   */
   private static final class JudgedLater extends Judge {
     @Override
     void judge(X509Certificate[] chain) {
-      // no caller is turned away before it can be told why
+      // The handshake succeeds, so that a rejected caller can be told the reason.
     }
   }
 
@@ -310,7 +339,10 @@ public final class NodeTls {
     }
   }
 
-  /** Turns those away at the door whose certificate is valid but who are managers no more. */
+  /**
+   * A trust manager that accepts only current managers. It rejects a demoted or removed manager
+   * even if its certificate is still valid.
+   */
   private static final class PresentManagers extends Judge {
     private final Judge certificates;
     private final Function<X509Certificate, BooleanSupplier> standing;

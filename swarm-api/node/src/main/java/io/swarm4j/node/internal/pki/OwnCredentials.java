@@ -7,7 +7,10 @@ import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
 import java.util.List;
 
-/** A node's current TLS credentials, persisted before they are used. Thread-safe. */
+/**
+ * Holds a node's current TLS credentials, and saves new credentials to disk before they are used.
+ * This class is thread-safe.
+ */
 public final class OwnCredentials implements NodeTls.Source {
   private final NodeDirectory directory;
   private volatile NodeCredentials present;
@@ -22,13 +25,13 @@ public final class OwnCredentials implements NodeTls.Source {
     return present;
   }
 
-  /** Uses others from now on. */
+  /** Saves the renewed credentials, and uses them from now on. */
   public synchronized void replace(NodeCredentials renewed) {
     directory.save(renewed);
     present = renewed;
   }
 
-  /** Believes in others from now on; returns whether that is news. */
+  /** Replaces the trusted root certificates, and returns whether they have changed. */
   public synchronized boolean trust(Trust roots) {
     if (roots.equals(present.trust())) {
       return false;
@@ -37,7 +40,10 @@ public final class OwnCredentials implements NodeTls.Source {
     return true;
   }
 
-  /** What the node says of its credentials. */
+  /**
+   * Returns the root fingerprint, issuer and expiry of the node's certificate, which the node
+   * reports to the managers.
+   */
   public NodeDescription.Trust describe() {
     NodeCredentials now = present;
     List<java.security.cert.X509Certificate> roots = now.trust().roots();
@@ -45,7 +51,10 @@ public final class OwnCredentials implements NodeTls.Source {
         Certificates.fingerprint(roots.get(0)), issuer(now), now.expires());
   }
 
-  /** The key that signed the node's certificate: the next one's of its chain, or a root's. */
+  /**
+   * Returns the fingerprint of the public key that signed the node's certificate, or an empty
+   * string if that key is neither in the chain nor among the trusted roots.
+   */
   private static String issuer(NodeCredentials credentials) {
     for (var candidate :
         java.util.stream.Stream.concat(

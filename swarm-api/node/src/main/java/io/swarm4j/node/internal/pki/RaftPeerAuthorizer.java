@@ -14,20 +14,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes Raft peers: a manager's certificate is not enough, its owner must be a manager now.
- * Thread-safe.
+ * Authorizes Raft peers. A manager certificate is not enough, because its owner must also still be
+ * a manager in the swarm's state. This class is thread-safe.
  *
- * <p>The leader knows. A manager that has missed something must let those in whom it has not heard
- * of yet, for one of them may be the leader that tells it; they have a certificate that is newer
- * than all that it knows.
+ * <p>The leader's state is authoritative, but a follower's state may be outdated. A follower must
+ * accept managers that it does not know yet, because one of them may be the leader that would
+ * update it. It therefore also accepts a certificate that is newer than the latest node change in
+ * its state.
  */
 public final class RaftPeerAuthorizer implements Function<X509Certificate, BooleanSupplier> {
-  /** How far the clocks of managers may differ. */
+  /** The tolerated clock skew between managers. */
   private static final Duration SLACK = Duration.ofSeconds(5);
 
   private volatile @Nullable Manager manager;
 
-  /** Judges by the state of {@code known} from now on; by certificates alone until then. */
+  /**
+   * Authorizes peers against the state of {@code known} from now on. Until this method is called,
+   * every valid manager certificate is accepted.
+   */
   public void judgeBy(Manager known) {
     manager = known;
   }

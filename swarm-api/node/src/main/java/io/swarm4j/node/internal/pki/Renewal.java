@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews a node's certificate: at a random time between half and four fifths of its life, and half
- * a second after a manager asks for it; a failure is followed by tries after 5 s, doubling up to an
- * hour. The numbers are Docker's. On the agent's loop.
+ * Renews a node's certificate at a random time between 50% and 80% of its lifetime, or half a
+ * second after a manager requests a renewal. A failed renewal is retried after 5 seconds, and the
+ * delay doubles up to one hour. These values are the same as Docker's. The work runs on the agent's
+ * loop.
  */
 public final class Renewal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
@@ -46,10 +47,11 @@ public final class Renewal implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Renews what {@code own} holds.
+   * Creates a renewal for the credentials in {@code own}.
    *
-   * @param desk asks the leader for a certificate
-   * @param renewed gets the new credentials, which are in force, and what a manager needs beside
+   * @param desk sends a certificate request to the leader
+   * @param renewed is called once the new credentials are in use; for a manager, it also receives
+   *     the Raft group
    */
   public Renewal(
       OwnCredentials own,
@@ -64,7 +66,10 @@ public final class Renewal implements AutoCloseable {
     this.renewed = renewed;
   }
 
-  /** Begins to watch the certificate's age, unless it is renewed soon anyway. Any thread. */
+  /**
+   * Schedules the regular renewal, unless a renewal is already scheduled. This method can be called
+   * from any thread.
+   */
   public void start() {
     loop.execute(
         () -> {
@@ -74,7 +79,10 @@ public final class Renewal implements AutoCloseable {
         });
   }
 
-  /** Renews soon, whatever the age. Any thread. */
+  /**
+   * Schedules a renewal in half a second, regardless of the certificate's age. This method can be
+   * called from any thread.
+   */
   public void soon() {
     loop.execute(() -> after(ON_REQUEST));
   }

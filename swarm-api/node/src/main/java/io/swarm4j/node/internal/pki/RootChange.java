@@ -30,19 +30,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reconciler of an online rotation of the root certificate.
+ * The reconciler that rotates the swarm's root certificate without downtime.
  *
- * <p>From its begin, what the new root signs is believed by way of the old one. Nodes renew their
- * certificates, thirty every three seconds; when every node of the swarm has one that the new root
- * signed, the old root is forgotten and new join tokens are made. A node that is down holds that up
- * until it comes back or is removed, as in Docker.
+ * <p>When a rotation begins, the old root cross-signs the new root, so that nodes accept
+ * certificates from both. The leader then asks up to thirty nodes every three seconds to renew
+ * their certificates. When all nodes have a certificate from the new root, the old root is
+ * discarded and the join tokens are replaced. As in Docker, a node that is down blocks the rotation
+ * until it returns or is removed.
  */
 public final class RootChange implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(RootChange.class);
   private static final int BATCH = 30;
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
-  /** The feature level from which managers can sign with an RSA key. */
+  /** The lowest feature level at which managers can sign with an RSA root key. */
   private static final int RSA_ROOTS = 3;
 
   private final Consumer<NodeId> renew;
@@ -50,18 +51,19 @@ public final class RootChange implements Reconciler {
   private Timer next = Timer.NONE;
 
   /**
-   * Follows the state.
+   * Creates the reconciler.
    *
-   * @param renew asks a node to renew its certificate; does not block
+   * @param renew asks a node to renew its certificate, and must not block
    */
   public RootChange(Consumer<NodeId> renew) {
     this.renew = renew;
   }
 
   /**
-   * Begins a change to the root of {@code to}; one that is under way is replaced.
+   * Returns the authority with a rotation to the root of {@code to} in progress. A rotation that
+   * was already in progress is replaced.
    *
-   * @throws ConflictException if the swarm does not have the key of its root
+   * @throws ConflictException if the key of the current root is kept by an external authority
    */
   static Authority begin(Authority authority, CertificateAuthority to, Time time) {
     Authority settled = authority.withRotation(null);
@@ -80,9 +82,10 @@ public final class RootChange implements Reconciler {
   }
 
   /**
-   * The cluster at a feature level at which all managers can sign with the key of a new root.
+   * Returns the cluster with its feature level raised, if necessary, so that all managers can sign
+   * with the key of the new root.
    *
-   * @throws ConflictException if some nodes do not know that level
+   * @throws ConflictException if some nodes do not support the required feature level
    */
   static Cluster fitFor(CertificateAuthority next, Cluster cluster, Collection<Node> nodes) {
     if (next.key() instanceof ECKey || cluster.featureLevel() >= RSA_ROOTS) {
@@ -150,7 +153,8 @@ public final class RootChange implements Reconciler {
     Authority.Rotation rotation = rotation(tx.cluster());
     if (rotation != null) {
       behind(tx, rotation).stream()
-          .filter(node -> node.status().state() == NodeState.READY) // others do not hear it
+          // Only a ready node has a session on which to receive the request.
+          .filter(node -> node.status().state() == NodeState.READY)
           .limit(BATCH)
           .forEach(node -> renew.accept(node.id()));
       proceed(tx);
@@ -177,7 +181,7 @@ public final class RootChange implements Reconciler {
     LOG.info("all nodes have certificates of the new root; join tokens are new");
   }
 
-  /** A secret for each role. */
+  /** Generates new join token secrets, one for workers and one for managers. */
   public static List<JoinSecret> newSecrets() {
     return List.of(
         new JoinSecret(NodeRole.WORKER, JoinToken.newSecret(), null, false),

@@ -10,7 +10,7 @@ import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 
-/** The holder of a key, as certificates name it: as their subject, or as their issuer. */
+/** The name, public key and key identifier of the subject or the issuer of a certificate. */
 record Subject(X500Principal name, PublicKey key, SubjectKeyIdentifier keyId) {
 
   static Subject of(X500Principal name, PublicKey key) {
@@ -21,7 +21,10 @@ record Subject(X500Principal name, PublicKey key, SubjectKeyIdentifier keyId) {
     }
   }
 
-  /** Keeps the certificate's key identifier, which another authority may have chosen freely. */
+  /**
+   * Returns the subject of a certificate. The certificate's own key identifier is kept, because
+   * another authority may have computed it differently.
+   */
   static Subject of(X509Certificate certificate) {
     byte[] keyId = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
     if (keyId == null) {

@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs certificates with the swarm's root key from the store or, if it holds none, through the
- * node's external certificate authority. Signs on threads of its own.
+ * Issues node certificates with the root key from the swarm's state. If the state has no root key,
+ * the node's external certificate authority issues them instead. Local signing runs on a separate
+ * executor, so that callers do not block.
  */
 public final class SwarmAuthority implements CertificateIssuer {
   private static final long ANSWER_SECONDS = 30;
@@ -69,11 +70,13 @@ public final class SwarmAuthority implements CertificateIssuer {
   }
 
   /**
-   * Has an external authority sign for a node that is no manager yet. Blocks.
+   * Requests a certificate from an external authority, and blocks until it responds. This is used
+   * for a node whose manager is not running yet.
    *
-   * @param external null if none was given
-   * @throws SwarmException as the authority refuses; {@link UnavailableException} if it fails
-   *     otherwise or does not answer within 30 seconds
+   * @param external the external authority, or null if none is configured
+   * @throws SwarmException if the authority rejects the request
+   * @throws UnavailableException if there is no authority, or if it fails in another way or does
+   *     not respond within 30 seconds
    */
   public static List<X509Certificate> ask(
       @Nullable CertificateIssuer external, byte[] request, NodeIdentity identity, Duration life) {
@@ -101,13 +104,19 @@ public final class SwarmAuthority implements CertificateIssuer {
     }
   }
 
-  /** Whether the state lacks the key that signs. */
+  /**
+   * Returns whether the swarm's state lacks the signing key, so that an external authority must
+   * issue certificates.
+   */
   public static boolean signsElsewhere(Authority authority) {
     Authority.Rotation rotation = authority.rotation();
     return (rotation == null ? authority.key() : rotation.key()).size() == 0;
   }
 
-  /** Who signs in a state of the authority; during a rotation the new root, by way of the old. */
+  /**
+   * Returns the certificate authority that issues new certificates. During a rotation this is the
+   * new root, with a chain that leads to the old root through the cross-signed certificate.
+   */
   public static CertificateAuthority signer(Authority authority, Time time) {
     X509Certificate root = Certificates.parse(authority.root()).get(0);
     Authority.Rotation rotation = authority.rotation();
@@ -124,7 +133,10 @@ public final class SwarmAuthority implements CertificateIssuer {
         time);
   }
 
-  /** Whom nodes believe in a state of the authority. */
+  /**
+   * Returns the root certificates that nodes must trust. During a rotation these are both the old
+   * and the new root.
+   */
   public static Trust trust(Authority authority) {
     List<X509Certificate> roots = new ArrayList<>(Certificates.parse(authority.root()));
     Authority.Rotation rotation = authority.rotation();

@@ -27,7 +27,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and rotates the join tokens, the root certificate and the unlock key. Blocks on changes.
+ * Reads and rotates the join tokens, the root certificate and the unlock key. A method that changes
+ * the state blocks until the change is committed.
  */
 public record SwarmSecurity(Host host, Time time) {
 
@@ -80,7 +81,10 @@ public record SwarmSecurity(Host host, Time time) {
             .withAuthority(authority(cluster).withRotation(begun.rotation()));
   }
 
-  /** The authority once it changes to another root; refuses its own. */
+  /**
+   * Returns the swarm's authority with a rotation to {@code next} in progress. A rotation to the
+   * current root certificate is rejected.
+   */
   private Authority begun(CertificateAuthority next) {
     Authority begun = RootChange.begin(authority(), next, time);
     Check.of("Authority")
@@ -119,7 +123,10 @@ public record SwarmSecurity(Host host, Time time) {
         : CertificateAuthority.of(root.certificate(), root.key(), time);
   }
 
-  /** Replaces settings and secrets in one transaction. */
+  /**
+   * Updates the cluster spec and rotates the requested join tokens, unlock key and root
+   * certificate, all in one transaction.
+   */
   public void update(long version, ClusterSpec spec, NewSecrets secrets) {
     List<UnaryOperator<Cluster>> changes = new ArrayList<>();
     for (NodeRole role : secrets.tokens()) {

@@ -47,20 +47,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The user-space data plane of one machine in a swarm that spans several.
+ * The user-space data plane of one machine in a swarm that spans several machines.
  *
- * <p>The tasks have addresses of the loopback network, which each machine has for itself. So one
- * process of each machine listens on the addresses of the tasks that are elsewhere, and the nodes
- * there carry the connections on to them. Where the leader does not do so already, that process
- * also opens virtual addresses and published ports.
+ * <p>Tasks have loopback addresses, which cannot be reached from another machine. One process on
+ * each machine therefore listens on the addresses of the remote tasks, and relays each connection
+ * to the task's node. If no manager on this machine already does so, that process also opens the
+ * virtual IPs and published ports. Relaying needs no kernel configuration, but carries only TCP and
+ * adds a hop through each node process.
+ *
+ * <p>This class owns the node's {@link RelayServer} and {@link RelayClient}, and the machine's load
+ * balancer if this process runs it. It polls the network state on its own {@code -machine} loop.
  */
 public final class HostDataPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostDataPlane.class);
 
-  /** How often to look whether anything is to be done; less than a client waits. */
+  /**
+   * How often the network state is checked for changes. The period is shorter than the time that a
+   * client waits for a connection.
+   */
   private static final Duration PERIOD = Duration.ofMillis(100);
 
-  /** The relay's port comes after those for nodes and for the managers' log. */
+  /**
+   * The offset of the relay port from the listen port. The two preceding ports serve the node API
+   * and the Raft log.
+   */
   private static final int PORTS_BEFORE = 2;
 
   private final String name;
@@ -108,11 +118,13 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /**
-   * The machine of a node that others reach from elsewhere; null for one that is at a loopback
-   * address, and whose swarm therefore has no other machine.
+   * Creates the data plane of a node that other machines can reach. Returns null if the node has a
+   * loopback address, because its swarm then has only one machine. Also returns null if the machine
+   * cannot be identified or the relay cannot start.
    *
-   * @param state what the node knows of the swarm
-   * @param managers gives the network of the manager in this process, if there is one
+   * @param state the node's view of the swarm's state
+   * @param managers returns the network of the manager in this process, or null if there is no
+   *     manager
    */
   public static @Nullable HostDataPlane of(
       NodeSettings settings,
@@ -132,13 +144,20 @@ public final class HostDataPlane implements AutoCloseable {
     }
   }
 
-  /** Where others send the traffic of tasks. A loopback address is no data path. */
+  /**
+   * Returns the host to which other machines send the traffic of tasks. This is the data path
+   * address, or the advertise address if the data path address is unset or a loopback address.
+   */
   private static String address(NodeSettings settings) {
     String data = settings.dataAddress();
     return data == null || data.startsWith("127.") ? Advertised.address(settings, 0).host() : data;
   }
 
-  /** Tells loopback networks apart; empty where that is not known. */
+  /**
+   * Returns an id for this process's loopback network, which consists of the kernel's boot id and
+   * the network namespace. Returns an empty string if the operating system does not provide these
+   * values.
+   */
   public static String machine() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip()
@@ -149,7 +168,7 @@ public final class HostDataPlane implements AutoCloseable {
     }
   }
 
-  /** Where other machines find published ports. */
+  /** Returns the local addresses on which published ports are opened for other machines. */
   private static List<Ip> outside(NodeSettings settings) {
     String advertised = Advertised.address(settings, 0).host();
     List<Ip> own = ownAddress(advertised);
@@ -157,7 +176,10 @@ public final class HostDataPlane implements AutoCloseable {
     return behind == null ? own : ownAddress(behind);
   }
 
-  /** None if other machines know this one by an address that it does not have itself. */
+  /**
+   * Returns a list with the IP address of {@code host}, or an empty list if this machine does not
+   * have that address, for example because it is behind NAT.
+   */
   private static List<Ip> ownAddress(String host) {
     try {
       InetAddress address = InetAddress.getByName(host);
@@ -193,7 +215,10 @@ public final class HostDataPlane implements AutoCloseable {
     }
   }
 
-  /** The node has other addresses. */
+  /**
+   * Updates the relay address after the node's addresses have changed. Published ports stay on
+   * their old address until a restart, which {@link #troubles} reports.
+   */
   public void moveTo(NodeSettings settings) {
     address = new HostPort(address(settings), server.port()).toString();
     troubles =
@@ -209,23 +234,32 @@ public final class HostDataPlane implements AutoCloseable {
                     + "; restart it");
   }
 
-  /** What has not followed to other addresses. */
+  /**
+   * Returns a message if published ports are still open on a former address of the node, or an
+   * empty list otherwise.
+   */
   public List<String> troubles() {
     return troubles;
   }
 
-  /** How other machines reach the tasks of this node. */
+  /**
+   * Returns the relay address and machine id that other machines need to reach the tasks of this
+   * node.
+   */
   public Relay relay() {
     return new Relay(address, id);
   }
 
-  /** What the data plane of this machine has to know of the others. */
+  /**
+   * Returns this machine's external addresses, and a check of whether a node is on another machine.
+   */
   public Neighbours neighbours() {
     return new Neighbours(outside, this::isElsewhere);
   }
 
   /**
-   * What carries the traffic of this machine since another one led; null if that is not done here.
+   * Returns the data plane that this process started because the leader was on another machine, or
+   * null if it has not started one.
    */
   public @Nullable UserSpacePlane plane() {
     return plane.running();
@@ -240,7 +274,10 @@ public final class HostDataPlane implements AutoCloseable {
     loop.execute(this::check);
   }
 
-  /** Leaves the traffic of this machine to another process, if this one carries it. */
+  /**
+   * Stops the data plane that this process runs for its machine, if any, so that another process
+   * can take over.
+   */
   public void release() {
     loop.execute(
         () -> {
@@ -264,7 +301,7 @@ public final class HostDataPlane implements AutoCloseable {
     }
   }
 
-  /** Whether there is a leader, and on another machine. */
+  /** Returns whether the swarm has a leader that runs on another machine. */
   private boolean isLedFromElsewhere(View view) {
     return view.nodes().stream()
         .anyMatch(node -> node.manager() != null && node.manager().leader() && isElsewhere(node));
@@ -287,7 +324,7 @@ public final class HostDataPlane implements AutoCloseable {
     plane.start(state::view, state.feed());
   }
 
-  /** Whether no other process of this swarm is on this machine. */
+  /** Returns whether this node is the only node of the swarm on this machine. */
   private boolean isAlone(View view) {
     return view.nodes().stream()
             .map(node -> node.description().relay())
@@ -296,7 +333,7 @@ public final class HostDataPlane implements AutoCloseable {
         <= 1;
   }
 
-  /** Where tasks of other machines listen. */
+  /** Returns the addresses and TCP ports of the running tasks on other machines. */
   private Set<Place> places(View view) {
     Set<Place> places = new HashSet<>();
     for (Node node : view.nodes()) {
@@ -310,7 +347,10 @@ public final class HostDataPlane implements AutoCloseable {
     return places;
   }
 
-  /** Null for what is no address: a node that says so must not keep the others apart. */
+  /**
+   * Parses a node's relay address, or returns null if it is malformed. One node with an invalid
+   * address must not make the other nodes unreachable.
+   */
   private static @Nullable HostPort parse(String address) {
     try {
       return HostPort.parse(address);

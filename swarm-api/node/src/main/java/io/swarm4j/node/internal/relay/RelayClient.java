@@ -33,17 +33,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client side of the TCP relay: listens on the addresses of tasks on other machines, and
- * tunnels the connections to their nodes. Where a task or its node does not accept connections, the
- * listener is closed, so that a balancer tries another one.
+ * The client side of the TCP relay. It listens locally on the addresses of tasks that run on other
+ * machines, and tunnels each connection to the task's node.
  *
- * <p>Belongs to a loop, but for {@link #close}.
+ * <p>The client holds one listener for each remote task port, and one gRPC channel to each remote
+ * node. A listener is open only while its task accepts connections. This requires probing each
+ * task, but makes a connection to a failed task fail at once, so that the load balancer tries
+ * another task.
+ *
+ * <p>Except for {@link #close}, all methods must be called on the loop that is passed to the
+ * constructor.
  */
 final class RelayClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RelayClient.class);
   private static final long PROBE_SECONDS = 5;
 
-  /** How soon a task is asked again that did not accept; twice as late each time, to the most. */
+  /**
+   * The initial delay before a task that did not accept a connection is probed again. The delay
+   * doubles after each failure, up to {@link #MAX_PAUSE}.
+   */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
@@ -53,7 +61,7 @@ final class RelayClient implements AutoCloseable {
   private final RelayPeers peers;
   private final Map<Place, Mirror> mirrors = new HashMap<>();
 
-  /** A port of a task there. */
+  /** An address and port of a task on another machine, with the node that runs the task. */
   record Place(Peer peer, TaskId task, Ip address, int port) {
     @Override
     public String toString() {
@@ -81,7 +89,10 @@ final class RelayClient implements AutoCloseable {
         .forEach(action);
   }
 
-  /** Listens there and nowhere else from now on; connections that are open stay. */
+  /**
+   * Listens for the given remote task ports, and closes the listeners for all other ports.
+   * Established connections stay open.
+   */
   void listen(Set<Place> places) {
     mirrors
         .values()
@@ -111,14 +122,17 @@ final class RelayClient implements AutoCloseable {
     return headers;
   }
 
-  /** Ends all connections; once the loop has ended. */
+  /** Closes all listeners and connections. Call this method after the loop has been closed. */
   @Override
   public void close() {
     mirrors.values().forEach(Mirror::end);
     peers.close();
   }
 
-  /** A task's port as this machine sees it. */
+  /**
+   * The local listener for one port of a remote task. The listener is open only while the task
+   * accepts connections.
+   */
   private final class Mirror {
     private final Place place;
     private @Nullable Channel listener;
@@ -131,7 +145,10 @@ final class RelayClient implements AutoCloseable {
       this.place = place;
     }
 
-    /** Asks the node whether the task accepts connections, until it does. */
+    /**
+     * Starts asking the task's node whether the task accepts connections, and repeats the probe
+     * until it succeeds.
+     */
     void probe() {
       if (!probing) {
         probing = true;
@@ -167,7 +184,7 @@ final class RelayClient implements AutoCloseable {
         return;
       }
       if (peers.to(place.peer()) != asked) {
-        ask(); // the node is called in another way by now
+        ask(); // The channel to the node was replaced during the probe.
       } else if (status.isOk()) {
         probing = false;
         pause = FIRST_PAUSE;
@@ -218,7 +235,7 @@ final class RelayClient implements AutoCloseable {
 
     private void unbound(Channel failed, Throwable cause) {
       if (listener != failed) {
-        return; // it was closed before it was open
+        return; // The listener was closed before the bind completed.
       }
       listener = null;
       if (!warned) {
@@ -232,7 +249,10 @@ final class RelayClient implements AutoCloseable {
       }
     }
 
-    /** The task, or its node, has not accepted a connection. */
+    /**
+     * Closes the listener and starts probing again, because the task or its node did not accept a
+     * connection.
+     */
     void refused() {
       if (listener != null) {
         stopListening();
@@ -267,7 +287,7 @@ final class RelayClient implements AutoCloseable {
     }
   }
 
-  /** A call to another node. */
+  /** The gRPC call that tunnels one local connection to the node of a remote task. */
   private static final class Outgoing extends ClientCall.Listener<byte[]>
       implements RelayedConnection.Call {
     private final ClientCall<byte[], byte[]> call;
@@ -277,9 +297,9 @@ final class RelayClient implements AutoCloseable {
     private boolean accepted;
 
     /**
-     * Carries what {@code socket} says.
+     * Connects a local socket to a relay call.
      *
-     * @param refused told if the connection was not accepted
+     * @param refused is called if the remote task did not accept the connection
      */
     Outgoing(ClientCall<byte[], byte[]> call, Channel socket, Runnable refused) {
       this.refused = refused;

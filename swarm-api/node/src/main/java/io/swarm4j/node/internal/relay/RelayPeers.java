@@ -21,10 +21,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pool of relay connections, one to each node of another machine, under this node's current
- * credentials: an expired certificate would have each further call refused.
+ * The pool of gRPC channels for the relay, with one channel to each node on another machine. The
+ * channels are replaced when this node's credentials are renewed, because new calls would be
+ * rejected once the old certificate has expired.
  *
- * <p>Belongs to a loop, but for {@link #to} and {@link #close}.
+ * <p>Except for {@link #to} and {@link #close}, all methods must be called on the loop that is
+ * passed to the constructor.
  */
 final class RelayPeers implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 10;
@@ -32,7 +34,7 @@ final class RelayPeers implements AutoCloseable {
   private static final long NEVER_IDLE_DAYS = 10_000;
   private static final int LARGEST_MESSAGE = 1 << 20;
 
-  /** How often to look for new credentials, and to call again who does not answer. */
+  /** How often to check for renewed credentials, and to reconnect to unreachable nodes. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final OwnCredentials own;
@@ -45,14 +47,15 @@ final class RelayPeers implements AutoCloseable {
   private final Set<ManagedChannel> watched = new HashSet<>();
   private NodeCredentials used;
 
-  /** A node of another machine, and where it takes connections. */
+  /** A node on another machine, with the address of its relay server. */
   record Peer(NodeId node, HostPort address) {}
 
   /**
-   * Opens no connection yet.
+   * Creates an empty pool.
    *
-   * @param lost told of a node whose connection has ended
-   * @param replaced told of a node that is called under new credentials from now on
+   * @param lost is called when the connection to a node has been lost
+   * @param replaced is called when the channel to a node has been replaced by a channel with new
+   *     credentials
    */
   RelayPeers(
       OwnCredentials own,
@@ -70,12 +73,15 @@ final class RelayPeers implements AutoCloseable {
     this.used = own.credentials();
   }
 
-  /** Begins to care for the connections. */
+  /** Starts the periodic check for renewed credentials and unreachable nodes. */
   void start() {
     loop.schedule(PERIOD, this::care);
   }
 
-  /** Calls these nodes, and no others from now on; calls under way continue. */
+  /**
+   * Opens channels to the given nodes, and shuts down the channels to all other nodes. Calls in
+   * progress continue.
+   */
   void call(Set<Peer> peers) {
     for (Peer peer : Set.copyOf(channels.keySet())) {
       if (!peers.contains(peer)) {
@@ -85,12 +91,12 @@ final class RelayPeers implements AutoCloseable {
     peers.forEach(peer -> channels.computeIfAbsent(peer, this::connect));
   }
 
-  /** The connection to a node; null if it is called no more. */
+  /** Returns the channel to a node, or null if the node is not in the pool. */
   @Nullable ManagedChannel to(Peer peer) {
     return channels.get(peer);
   }
 
-  /** Notices the end of a connection that works before a client does. */
+  /** Watches a connected channel, so that its loss is noticed before a client tries to use it. */
   void watch(Peer peer, ManagedChannel channel) {
     if (channel.getState(false) == ConnectivityState.READY && watched.add(channel)) {
       channel.notifyWhenStateChanged(
@@ -109,7 +115,8 @@ final class RelayPeers implements AutoCloseable {
     loop.schedule(PERIOD, this::care);
     NodeCredentials present = own.credentials();
     if (present.equals(used)) {
-      channels.values().forEach(ManagedChannel::resetConnectBackoff); // it would grow to minutes
+      // gRPC's reconnect backoff would otherwise grow to minutes.
+      channels.values().forEach(ManagedChannel::resetConnectBackoff);
       return;
     }
     used = present;
@@ -122,7 +129,7 @@ final class RelayPeers implements AutoCloseable {
   private void end(@Nullable ManagedChannel channel) {
     if (channel != null) {
       watched.remove(channel);
-      channel.shutdown(); // calls under way continue
+      channel.shutdown(); // Calls in progress continue.
     }
   }
 
@@ -132,7 +139,7 @@ final class RelayPeers implements AutoCloseable {
         .eventLoopGroup(connections.group())
         .channelType(connections.connecting())
         .directExecutor()
-        .offloadExecutor(Runnable::run) // the address is resolved already
+        .offloadExecutor(Runnable::run) // The address is already resolved, so nothing blocks.
         .maxInboundMessageSize(LARGEST_MESSAGE)
         .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -141,7 +148,7 @@ final class RelayPeers implements AutoCloseable {
         .build();
   }
 
-  /** Ends all connections; once the loop has ended. */
+  /** Closes all channels immediately. Call this method after the loop has been closed. */
   @Override
   public void close() {
     channels.values().forEach(ManagedChannel::shutdownNow);

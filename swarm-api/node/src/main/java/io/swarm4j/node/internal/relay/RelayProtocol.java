@@ -10,21 +10,24 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * The gRPC protocol of the TCP relay: one call for each connection, whose messages are the bytes
- * that either side sends. An empty message says that nothing more follows.
+ * The gRPC protocol of the TCP relay. Each TCP connection is one streaming call, whose messages are
+ * the bytes that either side sends. An empty message means that the sender has no more data.
  */
 public final class RelayProtocol {
   static final String SERVICE = "swarm4j.Relay";
 
-  /** The task that is called. */
+  /** The header with the id of the target task. */
   static final Metadata.Key<String> TASK =
       Metadata.Key.of("swarm4j-task", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Where it is called: one of its addresses, and a port. */
+  /** The header with the target address and port of the task. */
   static final Metadata.Key<String> PLACE =
       Metadata.Key.of("swarm4j-place", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Set where the caller only wants to know whether the task accepts connections. */
+  /**
+   * The header that marks a call as a probe, which only checks whether the task accepts
+   * connections.
+   */
   static final Metadata.Key<String> PROBE =
       Metadata.Key.of("swarm4j-probe", Metadata.ASCII_STRING_MARSHALLER);
 
