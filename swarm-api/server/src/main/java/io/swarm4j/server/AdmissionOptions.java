@@ -7,7 +7,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Where a node applies the restricted profile. */
+/**
+ * The command-line options that select the services to which the restricted admission profile
+ * applies.
+ */
 final class AdmissionOptions {
 
   private enum Reach {
@@ -35,7 +38,7 @@ final class AdmissionOptions {
       description = "Fields that are open nevertheless, such as ServiceSpec.task.logDriver.")
   private List<String> opened = List.of();
 
-  /** The link for the node's chain, if it needs one. */
+  /** Returns the admission hook for the selected profile, or empty if the profile is turned off. */
   Optional<Admission> link() {
     Admission.Restricted profile = Admission.restricted().allowing(opened.toArray(String[]::new));
     return switch (reach) {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a node serves the Engine API to clients with certificates. */
+/** The command-line options for serving the Engine API over TLS to clients with certificates. */
 final class ApiOptions {
   @Option(
       names = "--api",
@@ -34,7 +34,10 @@ final class ApiOptions {
     return names.isBlank() ? List.of() : List.of(names.strip().split("[,\\s]+"));
   }
 
-  /** Refuses what does not fit together. */
+  /**
+   * Checks that the address and the host names are valid, and that {@code --api-names} is used only
+   * with {@code --api}.
+   */
   void check() {
     Check check =
         Check.of("options")
@@ -55,7 +58,9 @@ final class ApiOptions {
   }
 
   /**
-   * Starts to serve, if it was asked for; its clients cannot use up the connections of the socket.
+   * Starts the TLS endpoint if {@code --api} is set, and returns a handle that stops it. The
+   * endpoint is a separate server, so that remote clients cannot use up the connections of the Unix
+   * socket.
    */
   AutoCloseable serve(NodeSeat seat, Supplier<String> metrics, PrintStream out) {
     if (address == null) {
@@ -69,7 +74,7 @@ final class ApiOptions {
     return api;
   }
 
-  /** Keeps tenants from publishing the port. */
+  /** Reserves the port of {@code --api}, so that tenants cannot publish it. */
   void applyTo(SwarmNodeBuilder builder) {
     if (address != null) {
       builder.reservePort(address.getPort());

@@ -16,9 +16,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Replaces each argument {@code @FILE} by the arguments in that file, in the syntax of picocli,
- * which by itself reads the default charset only. A file with a secret is left to {@link
- * SecretArgument}, so that its content never becomes an argument that an error could quote.
+ * Replaces each argument of the form {@code @FILE} with the arguments in that file. The syntax is
+ * picocli's, but picocli's own expansion reads only the default charset.
+ *
+ * <p>A file that holds a secret is not expanded here but is read by {@link SecretArgument}, so that
+ * the secret never becomes an argument that an error message could quote.
  */
 final class ArgumentFiles {
   private static final String JOIN = "--join";
@@ -33,9 +35,9 @@ final class ArgumentFiles {
   }
 
   /**
-   * The arguments, with those of their files.
+   * Returns the arguments, with each {@code @FILE} replaced by the arguments in that file.
    *
-   * @throws ParameterException if a file exists and cannot be read
+   * @throws ParameterException if a file exists but cannot be read
    */
   static String[] expand(CommandLine command, String... arguments) {
     ArgumentFiles files = new ArgumentFiles(command);
@@ -65,10 +67,14 @@ final class ArgumentFiles {
     }
   }
 
-  /** The file after {@code --join} may hold the manager's address after the token. */
+  /**
+   * Expands the {@code @FILE} argument of {@code --join} if the file contains the manager's address
+   * after the token, or is a pipe. Otherwise the argument is left for {@link SecretArgument} to
+   * read.
+   */
   private static List<String> joinArguments(String argument) {
     try {
-      // A pipe, as from the shell's <(...), can be read once only.
+      // A pipe, such as the shell's <(...), can be read only once, so its content must be kept.
       List<String> words = read(path(argument));
       boolean withAddress =
           words.size() > 1
@@ -76,7 +82,7 @@ final class ArgumentFiles {
               && !words.get(1).startsWith(TOKEN_PREFIX);
       return withAddress || !Files.isRegularFile(path(argument)) ? words : List.of(argument);
     } catch (IOException | IllegalArgumentException unreadable) {
-      return List.of(argument); // refused with its cause when the token is needed
+      return List.of(argument); // The error is reported later, when the token is read.
     }
   }
 

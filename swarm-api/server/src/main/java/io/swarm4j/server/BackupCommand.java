@@ -10,7 +10,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has a running manager save the state of its swarm. */
+/**
+ * The {@code swarm4j backup} command, which asks a running manager to write a backup of the swarm's
+ * state.
+ */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
@@ -26,7 +29,7 @@ final class BackupCommand implements Runnable {
   private Path file = Path.of("");
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   @Override

@@ -18,7 +18,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Issues, lists and revokes the certificates of clients. */
+/**
+ * The {@code swarm4j certificate} command, which issues, lists and revokes the certificates of
+ * Engine API clients.
+ */
 @Command(
     name = "certificate",
     scope = ScopeType.INHERIT,
@@ -27,7 +30,10 @@ import picocli.CommandLine.Spec;
     description = "Manages the client certificates for the --api of all managers.")
 final class CertificateCommand {
 
-  /** Never the default scope by omission, or by a variable of the shell that is not set. */
+  /**
+   * The options that select a scope. The default scope must be requested explicitly, so that an
+   * omitted option or an unset shell variable never selects it.
+   */
   static final class Where {
     @Option(names = "--scope", paramLabel = "SCOPE", description = "The tenant's scope.")
     private @Nullable String scope;
@@ -46,7 +52,7 @@ final class CertificateCommand {
   }
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   @Command(name = "issue", description = "Writes a key and its certificate for DOCKER_CERT_PATH.")

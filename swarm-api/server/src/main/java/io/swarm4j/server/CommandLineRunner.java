@@ -10,14 +10,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.PicocliException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Runs a command line so that what its user has to mend is told in plain words. */
+/**
+ * Runs a picocli command line, and prints errors that the user can fix as plain messages without
+ * stack traces or secrets.
+ */
 public final class CommandLineRunner {
   private CommandLineRunner() {}
 
   /**
-   * Runs the command that the arguments name.
+   * Parses the arguments and runs the command that they select.
    *
-   * @return the exit code
+   * @return the exit code of the command
    */
   public static int execute(CommandLine line, String... args) {
     String[] expanded;
@@ -32,7 +35,10 @@ public final class CommandLineRunner {
         .execute(expanded);
   }
 
-  /** Says what is wrong, and where the options are listed: the list itself would hide it. */
+  /**
+   * Prints a usage error and a pointer to {@code --help}. The full usage text is not printed,
+   * because it would bury the error.
+   */
   private static int misused(ParameterException wrong, String[] args) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
@@ -49,8 +55,8 @@ public final class CommandLineRunner {
   }
 
   /**
-   * What the engine refuses, or a secret that is not where it should be, is the user's to mend, and
-   * needs no stack trace.
+   * Prints the message of an error that the user can fix, such as a rejected request or a missing
+   * secret, without a stack trace. Any other exception is rethrown.
    */
   private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {

@@ -4,7 +4,10 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** What carries the networks of tasks, as written on the command line. */
+/**
+ * The values of the {@code --data-plane} option, which selects the data plane that carries the
+ * network traffic of tasks.
+ */
 enum DataPlaneKind {
   USER_SPACE,
   KERNEL;
@@ -14,7 +17,7 @@ enum DataPlaneKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Reads it. */
+  /** Parses the value of {@code --data-plane}. */
   static final class Reader implements ITypeConverter<DataPlaneKind> {
     @Override
     public DataPlaneKind convert(String text) {

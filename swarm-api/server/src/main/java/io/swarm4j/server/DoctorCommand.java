@@ -7,7 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Asks a node what is wrong with it, and with its swarm. */
+/**
+ * The {@code swarm4j doctor} command, which asks a running node for its own problems and those of
+ * its swarm.
+ */
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
@@ -22,7 +25,7 @@ final class DoctorCommand implements Callable<Integer> {
   private boolean repair;
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   @Override

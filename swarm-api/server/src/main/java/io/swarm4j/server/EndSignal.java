@@ -3,8 +3,8 @@ package io.swarm4j.server;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Lets a command run until the JVM is told to end, by Ctrl-C or SIGTERM, and lets the JVM end only
- * when the command has.
+ * Lets a command wait for Ctrl-C or SIGTERM, and delays the JVM's exit until the command has
+ * finished cleaning up.
  */
 final class EndSignal implements AutoCloseable {
   private final CountDownLatch asked = new CountDownLatch(1);
@@ -24,7 +24,8 @@ final class EndSignal implements AutoCloseable {
   }
 
   /**
-   * Has something done at once when the JVM is told to end, for a command that waits for others.
+   * Sets an action that runs as soon as the JVM begins to shut down. A command uses the action to
+   * abort a blocking step, such as joining a swarm.
    */
   void interruptBy(Runnable action) {
     interruption = action;
@@ -40,7 +41,7 @@ final class EndSignal implements AutoCloseable {
     }
   }
 
-  /** The command is done. */
+  /** Reports that the command has finished, which lets the JVM exit. */
   @Override
   public void close() {
     done.countDown();

@@ -11,7 +11,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Asks a manager why something is as it is. */
+/**
+ * The {@code swarm4j explain} command, which asks a manager why a node, service or task is in its
+ * current state.
+ */
 @Command(
     name = "explain",
     mixinStandardHelpOptions = true,
@@ -31,7 +34,7 @@ final class ExplainCommand implements Callable<Integer> {
   private @Nullable String name;
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   @Override

@@ -5,7 +5,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Ends the upgrade of a swarm. */
+/**
+ * The {@code swarm4j finish-upgrade} command, which raises the swarm's feature level after all
+ * nodes have been upgraded.
+ */
 @Command(
     name = "finish-upgrade",
     mixinStandardHelpOptions = true,
@@ -15,7 +18,7 @@ final class FinishUpgradeCommand implements Runnable {
   @Mixin private NodeSocket node = new NodeSocket();
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   @Override

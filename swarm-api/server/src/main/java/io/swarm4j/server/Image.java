@@ -1,10 +1,13 @@
 package io.swarm4j.server;
 
-/** The image of this program for container engines. */
+/** Detects whether this program runs in its own container image. */
 final class Image {
   private Image() {}
 
-  /** Whether this process runs in it: the engine keeps its output, and it has few commands. */
+  /**
+   * Returns whether this process runs in the swarm4j container image. In that case the container
+   * engine stores the process's output, and few external commands are available.
+   */
   static boolean runsThisProcess() {
     return System.getenv("SWARM4J_IMAGE") != null;
   }

@@ -8,13 +8,15 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 
 /**
- * The program's log, which libraries write to as well: passes on each line without tokens and keys,
- * and with control characters as text. Its {@link PrintStream} makes it thread-safe.
+ * Filters the program's log output, to which libraries also write. Each line is passed on with
+ * tokens and keys hidden and control characters escaped. The wrapping {@link PrintStream} provides
+ * thread safety.
  */
 final class LogOutput extends OutputStream {
 
   private final PrintStream target;
-  private final Charset charset = Charset.defaultCharset(); // as others write to System.err
+  // This is the charset in which other code writes to System.err.
+  private final Charset charset = Charset.defaultCharset();
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
   private LogOutput(PrintStream target) {

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The command line of an installed node: {@code bin/swarm4j <command> [args]}. */
+/**
+ * The entry point of the {@code swarm4j} program, which is run as {@code bin/swarm4j <command>
+ * [args]}.
+ */
 @Command(
     name = "swarm4j",
     mixinStandardHelpOptions = true,
@@ -21,7 +24,7 @@ import picocli.CommandLine.Spec;
 public final class Main implements Runnable {
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   private Main() {}
@@ -31,7 +34,10 @@ public final class Main implements Runnable {
     System.exit(run(args));
   }
 
-  /** Sets up only the command that the arguments name: each takes time. */
+  /**
+   * Runs the command that the first argument names, and returns its exit code. Only that command is
+   * built, because building each picocli command adds to the start-up time.
+   */
   private static int run(String... args) {
     Supplier<CommandLine> named = args.length == 0 ? null : commands().get(args[0]);
     if (named == null) {
@@ -41,7 +47,7 @@ public final class Main implements Runnable {
     return CommandLineRunner.execute(command, Arrays.copyOfRange(args, 1, args.length));
   }
 
-  /** Has all commands. */
+  /** Builds the command line with all subcommands. */
   static CommandLine line() {
     CommandLine line = new CommandLine(new Main());
     commands().forEach((name, command) -> line.addSubcommand(name, command.get()));
@@ -63,7 +69,7 @@ public final class Main implements Runnable {
     return commands;
   }
 
-  /** Without a command there is nothing to run: prints the usage. */
+  /** Prints the usage help. Picocli calls this method when no subcommand is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());

@@ -19,10 +19,13 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Where a node shows how it is, and to whom. */
+/**
+ * The command-line options for the monitoring endpoint, which serves metrics, health checks and the
+ * dashboard.
+ */
 final class MonitorOptions {
 
-  /** Reads an address with its port. */
+  /** Parses an address of the form {@code HOST:PORT}. */
   static final class Reader implements ITypeConverter<InetSocketAddress> {
     @Override
     public InetSocketAddress convert(String text) {
@@ -64,9 +67,9 @@ final class MonitorOptions {
   private @Nullable Path authority;
 
   /**
-   * Refuses what does not fit together, or cannot be read.
+   * Checks that the monitoring options are consistent and that the TLS files can be read.
    *
-   * @throws SwarmException with what is wrong
+   * @throws SwarmException if an option is invalid
    */
   void check() {
     List<Path> files =
@@ -90,7 +93,10 @@ final class MonitorOptions {
     return certificate == null || key == null ? null : new TlsOptions(certificate, key, authority);
   }
 
-  /** Starts to serve, if it was asked for. */
+  /**
+   * Starts the monitoring endpoint if {@code --monitor} is set, prints its URLs, and returns a
+   * handle that stops it.
+   */
   AutoCloseable serve(NodeSeat seat, Supplier<String> metrics, PrintStream out) {
     if (address == null) {
       return () -> {};
@@ -109,7 +115,7 @@ final class MonitorOptions {
     return api;
   }
 
-  /** Keeps tenants from publishing the port. */
+  /** Reserves the port of {@code --monitor}, so that tenants cannot publish it. */
   void applyTo(SwarmNodeBuilder builder) {
     if (address != null) {
       builder.reservePort(address.getPort());

@@ -29,7 +29,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** One node of a swarm in a process of its own, until it is told to end. */
+/**
+ * The {@code swarm4j node} command, which runs one node of a swarm until the process receives
+ * Ctrl-C or SIGTERM.
+ *
+ * <p>The fields hold the options, which {@link Settings} completes from the configuration file and
+ * the environment. The command runs on the calling thread. It starts the node, creates or joins a
+ * swarm if necessary, starts the API and monitoring endpoints, and then blocks until shutdown.
+ *
+ * <p>{@code --init} is ignored on a node that is already a member, and {@code --join} then only
+ * supplies a manager address. The same options can therefore be used for every start, but a
+ * mistyped data directory creates a new node.
+ */
 @Command(
     name = "node",
     description =
@@ -37,7 +48,10 @@ import picocli.CommandLine.Spec;
             + " data directory.")
 public class NodeCommand implements Callable<Integer> {
 
-  /** What is done once, and therefore stands in no configuration file. */
+  /**
+   * The options that are accepted only on the command line. Most of them trigger a one-time action,
+   * which a configuration file would repeat at every start.
+   */
   private static final Set<String> TYPED_ONLY =
       Set.of(
           "--help",
@@ -48,7 +62,7 @@ public class NodeCommand implements Callable<Integer> {
           "--restore",
           "--key");
 
-  /** How the node comes into a swarm. */
+  /** The mutually exclusive options that determine how the node creates or joins a swarm. */
   static final class Entry {
     @Option(names = "--init", description = "Starts a swarm, unless the node is already in one.")
     private boolean init;
@@ -191,14 +205,14 @@ public class NodeCommand implements Callable<Integer> {
           "Reads options from a file: a line such as `listen = 10.0.0.7:2377` stands for the option"
               + " --listen. A variable such as SWARM_LISTEN comes before the file, and an option"
               + " before both.")
-  @SuppressWarnings("unused") // Settings reads it
+  @SuppressWarnings("unused") // Settings reads this option from the raw arguments.
   private @Nullable Path config;
 
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Shows this help.")
-  @SuppressWarnings("unused") // picocli reads it
+  @SuppressWarnings("unused") // Picocli reads this field.
   private boolean help;
 
   @Spec private @Nullable CommandSpec spec;
@@ -207,15 +221,18 @@ public class NodeCommand implements Callable<Integer> {
   private final PrintStream out = System.out;
 
   /**
-   * The command.
+   * Creates the command.
    *
-   * @param images Java code that tasks can run
+   * @param images the Java images that the node's tasks can run in this JVM
    */
   public NodeCommand(JvmImages images) {
     this.images = images;
   }
 
-  /** The command as a part of a command line, with the settings of its file. */
+  /**
+   * Returns a command line for this command that also reads options from the configuration file and
+   * from environment variables.
+   */
   public static CommandLine line(JvmImages images) {
     return line(images, System.getenv());
   }
@@ -227,7 +244,7 @@ public class NodeCommand implements Callable<Integer> {
     return line;
   }
 
-  /** What is done between the start of a node and its end. */
+  /** The work that runs after the node has started and before it is closed. */
   interface WhileRunning {
     void accept(SwarmNode node, EndSignal signal) throws Exception;
   }
@@ -248,7 +265,7 @@ public class NodeCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Starts the node that the options describe, and closes it after {@code work}. */
+  /** Starts the node that the options describe, runs {@code work}, and then closes the node. */
   void run(WhileRunning work) throws Exception {
     monitor.check();
     remote.check();
@@ -264,7 +281,7 @@ public class NodeCommand implements Callable<Integer> {
         SwarmNode node = started) {
       signal.interruptBy(node::close);
       enter(node);
-      signal.interruptBy(() -> {}); // from now on it ends gracefully
+      signal.interruptBy(() -> {}); // From now on, a signal lets the node shut down gracefully.
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);
@@ -284,7 +301,9 @@ public class NodeCommand implements Callable<Integer> {
     if (entry != null && entry.join != null) {
       builder.managers(List.of(entry.join.get(1)));
     }
-    builder.failover(failover); // without one, servers keep Docker's timing, also as members
+    // Null selects Docker's timing, even with --members, for which the builder has a different
+    // default.
+    builder.failover(failover);
     Consumer<SwarmNodeBuilder> members = members();
     if (members != null) {
       members.accept(builder);
@@ -315,7 +334,10 @@ public class NodeCommand implements Callable<Integer> {
     return entry == null ? null : entry.members();
   }
 
-  /** Founds or joins a swarm, if this node is in none yet; a locked one waits to be unlocked. */
+  /**
+   * Creates or joins a swarm as the options specify, unless the node is already a member. A locked
+   * node is left waiting to be unlocked through the Engine API.
+   */
   void enter(SwarmNode node) {
     if (node.isLocked()) {
       if (engine == null) {

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of a node for Prometheus: those of its process and, while it is a manager, those of
- * the swarm. Thread-safe.
+ * Collects a node's metrics in the Prometheus format. They include the metrics of the process and,
+ * while the node is a manager, the metrics of the swarm. This class is thread-safe.
  */
 final class NodeMetrics implements Supplier<String>, AutoCloseable {
   private final NodeSeat seat;
@@ -32,7 +32,10 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
     this.seat = seat;
   }
 
-  /** Left to the first scrape: it takes long, and a rate needs an earlier sample anyway. */
+  /**
+   * Registers the JVM and process metrics. This is deferred until the first scrape, because it is
+   * slow and because a rate cannot be computed before the first sample anyway.
+   */
   private void watchProcess() {
     collections = new JvmGcMetrics();
     collections.bindTo(registry);
@@ -47,8 +50,9 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
   }
 
   /**
-   * Counts what happens in the node's current swarm from now on. It may become a manager, or a
-   * member of another swarm, at any time.
+   * Binds the swarm metrics to the node's current swarm, unless they are already bound to it. This
+   * is repeated for each scrape, because the node can become a manager or join another swarm at any
+   * time.
    */
   synchronized void follow() {
     Swarm present = seat.swarm();

@@ -22,7 +22,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The socket of a node that runs on this machine, for commands that ask something of it. */
+/**
+ * Serves the Engine API on a node's Unix socket, and sends the requests of operator commands to
+ * that socket. As a picocli mixin, this class provides the {@code --engine} option of these
+ * commands.
+ */
 final class NodeSocket {
 
   @Option(
@@ -33,10 +37,13 @@ final class NodeSocket {
   private Path socket = Path.of("");
 
   /**
-   * Serves the Docker Engine API of a node, and tells how its clients find it.
+   * Serves a node's Docker Engine API on a Unix socket, and prints the matching {@code DOCKER_HOST}
+   * setting.
    *
-   * @param containers the engine that runs the node's containers; null if it has none
-   * @param forTasks where it is served, too
+   * @param containers the Docker Engine that runs the node's containers, or null if the node has
+   *     none
+   * @param forTasks an additional socket for tasks that mount the Docker socket, or null if there
+   *     is none
    */
   static AutoCloseable serve(
       Path socket,
@@ -70,22 +77,25 @@ final class NodeSocket {
   }
 
   /**
-   * Asks the node something.
+   * Sends an HTTP request to the node's socket.
    *
-   * @param path relative to {@code /swarm4j/}
-   * @return the text that it answers
-   * @throws SwarmException with what the node says if it refuses
+   * @param path the request path, relative to {@code /swarm4j/}
+   * @return the body of the response
+   * @throws SwarmException if the node rejects the request; the message contains the node's reason
    */
   String ask(String method, String path) {
     return ask(socket, method, "/swarm4j/" + path);
   }
 
-  /** A parameter of a query. */
+  /** Returns {@code name=value} for a query string, with the value URL-encoded. */
   static String parameter(String name, String value) {
     return name + "=" + URLEncoder.encode(value, UTF_8);
   }
 
-  /** Asks at any socket, with an absolute path. */
+  /**
+   * Sends an HTTP request with an absolute path to the given Unix socket, and returns the body of
+   * the response.
+   */
   static String ask(Path socket, String method, String path) {
     String request =
         method

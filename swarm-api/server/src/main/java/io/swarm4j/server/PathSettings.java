@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds paths in settings that can be read in two ways. Almost any text is a valid path, and a
- * manager with {@code init = true} starts a new swarm in a data directory that does not exist.
+ * Detects ambiguous or mistyped paths in settings. These checks matter because almost any text is a
+ * valid path, and a manager with {@code init = true} creates a new swarm if its data directory does
+ * not exist.
  */
 final class PathSettings {
   private static final Pattern SEPARATOR = Pattern.compile("(?<=[^/])[\\s#;,\"']");
@@ -18,12 +19,13 @@ final class PathSettings {
   private PathSettings() {}
 
   /**
-   * Refuses a path whose comment or quotes are part of a name on disk: up to 0.2.0, a node took all
-   * after the equals sign for the path.
+   * Checks whether the comment or the quotes in a path setting are part of an existing file name.
+   * Up to version 0.2.0, a node used all text after the equals sign as the path, so such a file may
+   * be in use.
    *
-   * @param written all after the equals sign
-   * @param value that without comment and quotes
-   * @return what is wrong, or null
+   * @param written all text after the equals sign
+   * @param value that text without its comment and quotes
+   * @return an error message, or null if the path is unambiguous
    */
   static @Nullable String ambiguity(String written, String value) {
     int same = 0;
@@ -43,10 +45,11 @@ final class PathSettings {
   }
 
   /**
-   * Refuses a new data directory that looks like an existing one with a remark after it, or like a
-   * path for a shell.
+   * Checks whether a data directory that does not exist looks like a mistake. This is the case if
+   * the path is an existing directory followed by a remark, or if it uses shell syntax such as
+   * {@code ~} or a variable.
    *
-   * @return what is wrong, or null
+   * @return an error message, or null if the path is plausible
    */
   static @Nullable String mistypedDirectory(String value) {
     String remedy = "; correct the path, or create that directory if you mean it";
@@ -67,7 +70,10 @@ final class PathSettings {
     return exists(through(path, index));
   }
 
-  /** The path up to the end of the name that has the character at {@code index}. */
+  /**
+   * Returns the prefix of the path that ends with the path element containing the character at
+   * {@code index}.
+   */
   private static String through(String path, int index) {
     int slash = path.indexOf('/', index + 1);
     return slash < 0 ? path : path.substring(0, slash);

@@ -18,11 +18,14 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Readers of options, which refuse a value before anything has started. */
+/**
+ * Picocli converters that validate option values, so that an invalid value is rejected before the
+ * node starts.
+ */
 final class Readers {
   private Readers() {}
 
-  /** Reads a role in small letters. */
+  /** Parses a node role, ignoring case. */
   static final class Role implements ITypeConverter<NodeRole> {
     @Override
     public NodeRole convert(String text) {
@@ -34,7 +37,7 @@ final class Readers {
     }
   }
 
-  /** Reads where a node listens, or is found. */
+  /** Validates a listen or advertise address. */
   static final class Address implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
@@ -42,7 +45,7 @@ final class Readers {
     }
   }
 
-  /** Reads the addresses of all members, with commas or blanks between them. */
+  /** Parses the addresses of all members, separated by commas or white space. */
   static final class Members implements ITypeConverter<Consumer<SwarmNodeBuilder>> {
     @Override
     public Consumer<SwarmNodeBuilder> convert(String text) {
@@ -50,7 +53,7 @@ final class Readers {
     }
   }
 
-  /** Reads the number of members and their DNS name. */
+  /** Parses {@code COUNT@NAME[:PORT]}, which gives the number of members and their DNS name. */
   static final class NamedMembers implements ITypeConverter<Consumer<SwarmNodeBuilder>> {
     @Override
     public Consumer<SwarmNodeBuilder> convert(String text) {
@@ -76,7 +79,7 @@ final class Readers {
     return setting;
   }
 
-  /** Reads an address or an interface without a port. */
+  /** Validates an address or interface name that must not have a port. */
   static final class Host implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
@@ -87,7 +90,7 @@ final class Readers {
     }
   }
 
-  /** Reads the name of a node. */
+  /** Validates the name of a node. */
   static final class Name implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
@@ -95,7 +98,7 @@ final class Readers {
     }
   }
 
-  /** Reads where a Docker Engine listens. */
+  /** Validates the address of a Docker Engine. */
   static final class Engine implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
@@ -103,7 +106,7 @@ final class Readers {
     }
   }
 
-  /** Reads a time in whole seconds. */
+  /** Parses a duration in whole seconds. */
   static final class Seconds implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
@@ -123,7 +126,7 @@ final class Readers {
     }
   }
 
-  /** A failover time, with its unit. */
+  /** Parses a failover time with a unit, such as {@code 5s} or {@code 2500ms}. */
   static final class Failover implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
@@ -136,7 +139,7 @@ final class Readers {
     }
   }
 
-  /** An election timeout, in milliseconds. */
+  /** Parses an election timeout in milliseconds. */
   static final class ElectionTimeout implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What helps a node whose swarm has lost a majority of its managers, or all of them. */
+/**
+ * The command-line options for backing up, restoring and unlocking a manager, and for recovering a
+ * swarm that has lost its quorum.
+ */
 final class RecoveryOptions {
 
   @Option(
@@ -50,9 +53,9 @@ final class RecoveryOptions {
   private @Nullable String unlockKey;
 
   /**
-   * Starts a node as the options say.
+   * Starts the node, after restoring or recovering its state if the options request that.
    *
-   * @return null if there is nothing to run
+   * @return the running node, or null if the options request only a backup or a dry run
    */
   @Nullable SwarmNode start(SwarmNodeBuilder builder, PrintStream out) {
     if (unlockKey != null) {

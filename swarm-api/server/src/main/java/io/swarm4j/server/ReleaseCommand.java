@@ -11,7 +11,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Decides on the release that a service holds. */
+/**
+ * The {@code swarm4j promote} and {@code swarm4j abort} commands, which continue or cancel a
+ * service update that is on hold.
+ */
 @Command(mixinStandardHelpOptions = true, versionProvider = Version.class)
 final class ReleaseCommand implements Callable<Integer> {
   private final String verb;
@@ -22,7 +25,7 @@ final class ReleaseCommand implements Callable<Integer> {
   private String service = "";
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   private ReleaseCommand(String verb) {

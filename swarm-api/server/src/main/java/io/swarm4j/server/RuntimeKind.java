@@ -4,7 +4,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** What runs tasks, as written on the command line. */
+/** The values of the {@code --runtime} option, which selects how a node runs its tasks. */
 public enum RuntimeKind {
   IN_JVM,
   PROCESS,
@@ -15,7 +15,10 @@ public enum RuntimeKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Reads it; {@code jvm} is short for {@code in-jvm}. */
+  /**
+   * Parses the value of {@code --runtime}. It accepts {@code jvm} as an abbreviation of {@code
+   * in-jvm}.
+   */
   public static final class Reader implements ITypeConverter<RuntimeKind> {
     @Override
     public RuntimeKind convert(String text) {

@@ -23,7 +23,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What runs the tasks of a node. */
+/**
+ * The command-line options that select a node's runtime, its data plane and its admission profile.
+ */
 final class RuntimeOptions {
   private static final String DEFAULT_ENGINE = "unix:///var/run/docker.sock";
 
@@ -67,13 +69,19 @@ final class RuntimeOptions {
 
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
 
-  /** Whether the engine is to be found at a socket that does not exist. */
+  /**
+   * Returns whether {@code --docker-host} has its default value and the default Docker socket does
+   * not exist.
+   */
   boolean lacksDefaultEngine() {
     return dockerHost.equals(DEFAULT_ENGINE)
         && !Files.exists(Path.of(URI.create(DEFAULT_ENGINE).getPath()));
   }
 
-  /** Uses no Docker Engine, unless an option asks for containers. */
+  /**
+   * Makes {@code in-jvm} the runtime, unless {@code --runtime} is set or the kernel data plane
+   * requires containers.
+   */
   void withoutEngineByDefault() {
     if (runtime == null && dataPlane == DataPlaneKind.USER_SPACE) {
       runtime = RuntimeKind.IN_JVM;
@@ -87,11 +95,11 @@ final class RuntimeOptions {
   }
 
   /**
-   * Has a node run its tasks so.
+   * Configures the builder with the selected runtime, data plane and admission profile.
    *
    * @param data the node's data directory
-   * @param images Java code that tasks can run
-   * @param socket for tasks that mount the engine's
+   * @param images the Java images that tasks can run in this JVM
+   * @param socket the socket for tasks that mount the Docker socket, or null if there is none
    */
   void applyTo(
       SwarmNodeBuilder builder, Path data, JvmImages images, @Nullable SwarmSocket socket) {
@@ -114,7 +122,10 @@ final class RuntimeOptions {
     }
   }
 
-  /** Ends the tasks that a node which is gone for good has left, and deletes their files. */
+  /**
+   * Stops the tasks that were left behind by a node that will never restart, and deletes their
+   * files.
+   */
   static void endTasks(Path data, @Nullable EngineAddress engine) {
     if (Files.isDirectory(data.resolve("runtime"))) {
       endTasks(ProcessRuntime.builder(new RealTime(), data.resolve("runtime")).build());
@@ -135,7 +146,10 @@ final class RuntimeOptions {
     }
   }
 
-  /** What the tasks will lack that their users are likely to count on; empty if nothing. */
+  /**
+   * Returns a warning if containers run with the user-space data plane, in which they cannot
+   * resolve service names. Returns empty otherwise.
+   */
   Optional<String> warning(JvmImages images) {
     return kind(images) == RuntimeKind.DOCKER && dataPlane == DataPlaneKind.USER_SPACE
         ? Optional.of(
@@ -150,13 +164,19 @@ final class RuntimeOptions {
     return "node:" + data.toAbsolutePath().normalize();
   }
 
-  /** The socket for the tasks of a node that serves the Engine API; null if they can have none. */
+  /**
+   * Returns the Engine API socket for tasks that mount the Docker socket. Returns null unless the
+   * node runs containers on a local Docker Engine.
+   */
   @Nullable SwarmSocket swarmSocket(Path data, JvmImages images) {
     EngineAddress engine = engine(images);
     return engine == null ? null : SwarmSocket.of(engine, owner(data)).orElse(null);
   }
 
-  /** The engine that runs containers; null if none does. */
+  /**
+   * Returns the address of the Docker Engine that runs the node's containers, or null if the
+   * runtime is not {@code docker}.
+   */
   @Nullable EngineAddress engine(JvmImages images) {
     return kind(images) == RuntimeKind.DOCKER ? EngineAddress.of(dockerHost) : null;
   }

@@ -11,7 +11,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Creates, lists, changes and removes the scopes of tenants. */
+/**
+ * The {@code swarm4j scope} command, which creates, lists, changes and removes the scopes of
+ * tenants.
+ */
 @Command(
     name = "scope",
     scope = ScopeType.INHERIT,
@@ -20,7 +23,7 @@ import picocli.CommandLine.Spec;
     description = "Manages scopes, which separate tenants.")
 final class ScopeCommand {
 
-  /** A scope, and limits of its quota. */
+  /** The arguments that name a scope and set the limits of its quota. */
   static final class Limits {
     @Parameters(paramLabel = "NAME", description = "The scope: lower-case letters, digits or '-'.")
     private String name = "";
@@ -42,7 +45,7 @@ final class ScopeCommand {
   }
 
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
   @Command(name = "create", description = "Creates a scope.")

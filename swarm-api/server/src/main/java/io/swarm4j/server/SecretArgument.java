@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Secrets for a command whose arguments all users of the machine can see: {@code -} stands for a
- * variable of the environment, and {@code @FILE} for what is in a file.
+ * Reads secrets for command-line options without exposing them in the arguments, which all users of
+ * the machine can see. The value {@code -} reads the secret from an environment variable, and
+ * {@code @FILE} reads it from a file.
  */
 final class SecretArgument {
   private static final int MIN_SECRET_LENGTH = 16;
@@ -33,19 +34,26 @@ final class SecretArgument {
   static final Set<String> OPTIONS =
       Set.of("--join", "--key", "--unlock-key", "--cluster-secret", "--former-secret");
 
-  /** What follows an {@code @} is otherwise more likely a secret that happens to begin so. */
+  /**
+   * Matches text that looks like a file name. Any other text after an {@code @} is more likely a
+   * secret that happens to start with that character, so error messages hide it.
+   */
   private static final String FILE_NAME =
       "[^/\\\\]{0,14}|[a-z_-]+|[\\w-]*[./\\\\][\\w ./\\\\:-]*|[/~].*";
 
-  /** A secret that has become a part of another value, as when two lines are joined. */
+  /**
+   * Matches a secret that has become part of another value, for example because two lines of the
+   * configuration file were joined.
+   */
   private static final Pattern WITHIN_A_VALUE =
       Pattern.compile("((?:-secret|unlock-key) *= *['\"]?)[^\\s'\"@][^\\s'\"]{15,}");
 
   private SecretArgument() {}
 
   /**
-   * A message about these arguments without the secrets, also of options that are misspelt, and of
-   * a cluster's id that is none.
+   * Returns an error message with all secrets from the arguments hidden. This includes the values
+   * of misspelled secret options, and the value of {@code --cluster-id}, where a secret may have
+   * been entered by mistake.
    */
   static String hide(String message, List<String> arguments) {
     String shown = WITHIN_A_VALUE.matcher(message).replaceAll("$1" + Disclosure.HIDDEN);
@@ -65,7 +73,11 @@ final class SecretArgument {
     return shown;
   }
 
-  /** The secret that is meant by {@code given}. */
+  /**
+   * Returns the secret that an option value refers to. This is the content of the file for
+   * {@code @FILE}, the value of {@code variable} for {@code -}, and otherwise the option value
+   * itself.
+   */
   static String read(String given, String variable, Map<String, String> environment) {
     if (given.startsWith("@")) {
       return inFile(given.substring(1));

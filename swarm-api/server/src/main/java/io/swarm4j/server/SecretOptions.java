@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The secrets of a node that has a list of members. */
+/** The command-line options for the cluster secret of a node that has a member list. */
 final class SecretOptions {
   @Option(
       names = "--cluster-secret",

@@ -32,16 +32,25 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Adds to the options of a command those that its configuration file and the environment name. A
- * line of the file, {@code listen = 10.0.0.7:2377}, and a variable, {@code SWARM_LISTEN}, stand for
- * the option {@code --listen}. In the file, a value may stand in quotes, and {@code #} after a
- * blank starts a comment. What was typed comes before a variable, and that before the file.
+ * Adds options from a configuration file and from environment variables to the arguments of a
+ * command. For example, the line {@code listen = 10.0.0.7:2377} and the variable {@code
+ * SWARM_LISTEN} both set the option {@code --listen}.
+ *
+ * <p>A command-line option overrides a variable, and a variable overrides the file. In the file, a
+ * value may be quoted, and a {@code #} after white space starts a comment.
+ *
+ * <p>Picocli calls this preprocessor before it parses the arguments, and the class is not
+ * thread-safe. Each setting is first parsed alone on a spare instance of the command. This takes
+ * extra time, but lets all errors be reported together, each with its line number.
  */
 final class Settings implements IParameterPreprocessor {
   static final String FILE_OPTION = "--config";
   private static final String PREFIX = "SWARM_";
 
-  /** What an error may quote. Any other text may be the rest of a token that an editor wrapped. */
+  /**
+   * Matches the setting names that an error message may quote. Any other text could be the end of a
+   * token that an editor has wrapped onto a new line.
+   */
   private static final String PLAIN_NAME =
       "[a-zA-Z][a-z]{0,14}([._-][a-z]{1,15}){0,3}|[A-Z_]{1,30}";
 
@@ -51,10 +60,11 @@ final class Settings implements IParameterPreprocessor {
   private @Nullable CommandLine trial;
 
   /**
-   * Settings of a command.
+   * Creates the preprocessor for a command.
    *
-   * @param command makes another one like it, on which each setting is tried out
-   * @param typedOnly options that are no settings: what they do shall not happen at each start
+   * @param command creates a spare instance of the command, on which each setting is validated
+   * @param typedOnly the options that are accepted only on the command line, because their action
+   *     must not be repeated at every start
    */
   Settings(Supplier<?> command, Set<String> typedOnly, Map<String, String> environment) {
     this.command = command;
@@ -63,23 +73,27 @@ final class Settings implements IParameterPreprocessor {
   }
 
   /**
-   * A value and where it stands.
+   * The value of one option from the configuration file or the environment.
    *
-   * @param place what a message begins with
+   * @param place the file and line, or the variable, with which an error message about this setting
+   *     begins
    */
   private record Setting(OptionSpec option, String value, String place) {
 
-    /** As it stands in a file. */
+    /** Returns the name of the option without the leading dashes, as it is written in the file. */
     String name() {
       return option.longestName().substring(2);
     }
 
-    /** Whether it does more than to leave a flag out. */
+    /**
+     * Returns whether this setting adds any argument, which is true unless it sets a flag to {@code
+     * false}.
+     */
     boolean isOn() {
       return !arguments().isEmpty();
     }
 
-    /** As it would be typed. */
+    /** Returns the command-line arguments that are equivalent to this setting. */
     List<String> arguments() {
       String name = option.longestName();
       if (option.arity().max() == 0) {
@@ -107,7 +121,8 @@ final class Settings implements IParameterPreprocessor {
         (name, option) -> {
           String variable = variable(name);
           String value = environment.get(variable);
-          if (value != null && !value.isBlank()) { // an empty one is how many tools leave it out
+          // An empty variable counts as unset, because many tools omit a value that way.
+          if (value != null && !value.isBlank()) {
             Setting setting = new Setting(option, value.strip(), "the variable " + variable);
             add(setting, variables, faults);
           }
@@ -127,7 +142,7 @@ final class Settings implements IParameterPreprocessor {
       }
     }
     Collections.reverse(more);
-    args.addAll(more); // what is added last is read first
+    args.addAll(more); // The arguments form a stack, so the last one added is parsed first.
     return false;
   }
 
@@ -143,7 +158,7 @@ final class Settings implements IParameterPreprocessor {
   }
 
   private @Nullable String file(Stack<String> args) {
-    for (int i = args.size() - 1; i >= 0; i--) { // the first argument is on top
+    for (int i = args.size() - 1; i >= 0; i--) { // The first argument is on top of the stack.
       String each = args.get(i);
       if (each.startsWith(FILE_OPTION + "=")) {
         return each.substring(FILE_OPTION.length() + 1);
@@ -203,7 +218,10 @@ final class Settings implements IParameterPreprocessor {
     }
   }
 
-  /** Names the setting that a line begins with, and quotes nothing: the rest may be a secret. */
+  /**
+   * Returns a "did you mean" hint with the known setting that is closest to the start of the line,
+   * or an empty string. The line itself is not quoted, because it may contain a secret.
+   */
   private static String meant(String line, Set<String> known) {
     String word =
         line.replaceFirst("(?i)^(export\\s+)?(SWARM_|swarm4j\\.)?([\\w.-]*)(?s:.*)", "$3");
@@ -212,7 +230,11 @@ final class Settings implements IParameterPreprocessor {
         .orElse("");
   }
 
-  /** Other programs and our tasks have variables with this prefix, too, so none is refused. */
+  /**
+   * Prints a warning for each {@code SWARM_} variable that looks like a misspelled setting. Unknown
+   * variables are not rejected, because other programs and the swarm's own tasks use the same
+   * prefix.
+   */
   private void warnOfVariables(CommandSpec spec, Set<String> known) {
     Set<String> read = new HashSet<>(SecretArgument.VARIABLES);
     read.add(variable("config"));
@@ -236,7 +258,7 @@ final class Settings implements IParameterPreprocessor {
     return PREFIX + setting.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
-  /** What stands after the equals sign, without comment and quotes. */
+  /** Returns the value from the text after the equals sign, without its comment and quotes. */
   private static String value(OptionSpec option, String written, int line) {
     if (option.arity().max() > 1) {
       return String.join(" ", TextFile.words(written, line));
@@ -254,7 +276,10 @@ final class Settings implements IParameterPreprocessor {
     return value;
   }
 
-  /** Adds a setting to those of the same source, and records what is wrong with it. */
+  /**
+   * Validates a setting and adds it to the other settings from the same source. An invalid value or
+   * a conflict with another setting is added to {@code faults}.
+   */
   private void add(Setting setting, Map<OptionSpec, Setting> others, Collection<String> faults) {
     String fault = fault(setting);
     if (fault != null) {
@@ -278,7 +303,10 @@ final class Settings implements IParameterPreprocessor {
     others.put(setting.option(), setting);
   }
 
-  /** Tries a setting out alone, so that each has a message of its own; null if it is right. */
+  /**
+   * Parses one setting in isolation, so that each setting gets its own error message. Returns that
+   * message, or null if the setting is valid.
+   */
   private @Nullable String fault(Setting setting) {
     if (setting.option().arity().max() == 0 && !Set.of("true", "false").contains(setting.value())) {
       return "'" + setting.name() + "' is true or false, not '" + setting.value() + "'";
@@ -294,7 +322,7 @@ final class Settings implements IParameterPreprocessor {
     }
   }
 
-  /** The options that cannot be given together with this one. */
+  /** Returns the options that are mutually exclusive with the given option. */
   private static List<OptionSpec> alternatives(OptionSpec option) {
     return option.group() == null || !option.group().exclusive()
         ? List.of()
@@ -304,7 +332,10 @@ final class Settings implements IParameterPreprocessor {
             .toList();
   }
 
-  /** Whether the user has typed an option, or one that excludes it. */
+  /**
+   * Returns whether the command line contains the option, or an option that is mutually exclusive
+   * with it.
+   */
   private static boolean isTyped(OptionSpec option, Collection<String> args) {
     return Stream.concat(Stream.of(option), alternatives(option).stream())
         .flatMap(each -> Stream.of(each.names()))

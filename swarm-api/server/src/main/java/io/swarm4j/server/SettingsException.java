@@ -4,7 +4,10 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** What is wrong with a node's configuration file and variables: all of it, a fault a line. */
+/**
+ * Thrown when a node's configuration file or environment variables are invalid. The message lists
+ * all errors, one per line.
+ */
 final class SettingsException extends ParameterException {
   private static final long serialVersionUID = 1L;
 

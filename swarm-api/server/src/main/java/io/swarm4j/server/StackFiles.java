@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The compose files that a command deploys as one stack. */
+/** The command-line arguments that select the compose files to deploy as one stack. */
 public final class StackFiles {
 
   @Parameters(
@@ -36,22 +36,26 @@ public final class StackFiles {
           "Enables the services of a profile, as docker compose does (default: those of COMPOSE_PROFILES).")
   private List<String> profiles = new ArrayList<>();
 
-  /** The name of the stack; without a file, one for the swarm. */
+  /**
+   * Returns the name of the stack. By default it is derived from the name of the first file, or is
+   * {@code swarm} if there are no files.
+   */
   public String name() {
     return stack != null ? stack : files.isEmpty() ? "swarm" : nameOf(files.get(0));
   }
 
   /**
-   * Reads the files.
+   * Reads the compose files and merges them into one stack.
    *
-   * @return null if there are none
-   * @throws io.swarm4j.model.SwarmException with all faults and their lines
+   * @return the stack, or null if no files were given
+   * @throws io.swarm4j.model.SwarmException if a file is invalid; the message lists all errors with
+   *     their line numbers
    */
   public @Nullable Stack read() {
     return files.isEmpty() ? null : ComposeFile.read(files, options());
   }
 
-  /** The programs that the files name, by image. */
+  /** Returns the programs that the compose files declare in place of images, by image name. */
   Map<String, Program> programs() {
     return files.isEmpty() ? Map.of() : ComposeFile.programs(files, options());
   }
@@ -67,7 +71,10 @@ public final class StackFiles {
     return ComposeOptions.builder(name).environment(System.getenv()).build();
   }
 
-  /** The stack of some files; its variables are those of this process. */
+  /**
+   * Reads compose files as a stack with the given name. Variables in the files are taken from the
+   * environment of this process.
+   */
   public static Stack read(List<Path> files, String name) {
     return ComposeFile.read(files, options(name));
   }

@@ -18,16 +18,18 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Deploys a stack, and tells its user what becomes of it.
+ * Deploys a stack, and prints the progress and the outcome for the user.
  *
- * @param limit how long its services may take to run
- * @param wording changes what is told of a service
+ * @param limit how long to wait for the services to converge
+ * @param wording rewrites each line of the outcome before it is printed
  */
 public record StackLaunch(
     Swarm swarm, PrintStream out, Duration limit, UnaryOperator<String> wording) {
   private static final String LOCALHOST = "127.0.0.1";
 
-  /** Deploys it, and tells in a sentence for each service what has become of it. */
+  /**
+   * Deploys the stack, waits for its services to converge, and prints the outcome of each service.
+   */
   public StackConvergence deploy(Stack stack) {
     stack.warnings().forEach(warning -> print("warning: " + warning));
     long start = System.nanoTime();
@@ -49,10 +51,10 @@ public record StackLaunch(
   }
 
   /**
-   * Tells where the published ports of the services are open.
+   * Prints the addresses at which the published ports of the stack's services are open.
    *
-   * @param behind services that do not run yet
-   * @param pages paths that are worth a visit
+   * @param behind the names of the services that have not converged, which are skipped
+   * @param pages the URL paths for which an example {@code curl} command is printed
    */
   public void announce(Stack stack, List<String> behind, List<String> pages) {
     List<PortProblem> problems = swarm.portProblems();
@@ -62,7 +64,8 @@ public record StackLaunch(
       }
       for (PortSpec port : service.endpoint().ports()) {
         Set<String> hosts =
-            new LinkedHashSet<>(List.of(LOCALHOST)); // also that of all nodes on a Mac
+            // On macOS, localhost is also the address of every node.
+            new LinkedHashSet<>(List.of(LOCALHOST));
         hosts.addAll(swarm.nodeAddresses().values());
         hosts.removeIf(
             host ->

@@ -8,19 +8,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** What a node does differently as a service of systemd. */
+/** Adapts a node to running as a systemd service. */
 final class Systemd {
   private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(10);
 
   private Systemd() {}
 
-  /** Whether the output of this process goes to the journal, where it stays and others read it. */
+  /**
+   * Returns whether the standard output of this process goes to the systemd journal, where it is
+   * stored and other users may read it.
+   */
   static boolean keepsOutput() {
     String journal = System.getenv("JOURNAL_STREAM");
     if (journal == null) {
       return false;
     }
-    // A terminal that systemd has started hands the variable down, but not the stream.
+    // Compare the stream itself, because a terminal that systemd has started inherits the variable
+    // but has a different output.
     try {
       Map<String, Object> output = Files.readAttributes(Path.of("/proc/self/fd/1"), "unix:dev,ino");
       return journal.equals(output.get("dev") + ":" + output.get("ino"));
@@ -29,13 +33,16 @@ final class Systemd {
     }
   }
 
-  /** Ends the start of a unit of the type {@code notify}; does nothing elsewhere. */
+  /**
+   * Notifies systemd that the node is ready, if the node runs in a unit with {@code Type=notify}.
+   * Does nothing otherwise.
+   */
   static void tellReady(PrintStream out) {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }
     try {
-      // Java has no unix sockets for datagrams.
+      // Use the external command, because Java does not support Unix datagram sockets.
       ProcessBuilder notify = new ProcessBuilder("systemd-notify", "--ready").inheritIO();
       Subprocess.run(notify, "", NOTIFY_TIMEOUT);
     } catch (IOException failed) {

@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A folder that is deleted when it is closed, with all that is in it. */
+/** A temporary folder that is deleted with all its content when it is closed. */
 public record TemporaryFolder(Path path) implements AutoCloseable {
 
-  /** Makes one, and deletes those of programs that were killed. */
+  /**
+   * Creates a temporary folder, after deleting the folders that killed processes have left behind.
+   */
   public static TemporaryFolder create() throws IOException {
     sweep(null);
     Path path = Files.createTempDirectory("swarm4j-");
@@ -19,10 +21,11 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
   }
 
   /**
-   * Deletes those of programs that were killed, and ends the tasks of nodes that had their data in
-   * one: no node takes them over.
+   * Deletes the temporary folders that killed processes have left behind. If a folder held the data
+   * of a node, that node's tasks are stopped first, because no node will ever take them over.
    *
-   * @param engine where their containers are looked for; null for nowhere
+   * @param engine the Docker Engine on which to look for leftover containers, or null to skip
+   *     containers
    */
   static void sweep(@Nullable EngineAddress engine) {
     OwnedFolders.sweep(

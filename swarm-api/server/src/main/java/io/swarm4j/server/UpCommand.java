@@ -25,7 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A swarm of one node on this machine, with what compose files say. */
+/**
+ * The {@code swarm4j up} command, which starts a single-node swarm on this machine and deploys
+ * compose files to it.
+ */
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
@@ -35,7 +38,9 @@ import picocli.CommandLine.Option;
             + " Ctrl-C or SIGTERM.")
 final class UpCommand implements Callable<Integer> {
 
-  /** Containers may have to fetch their images first. */
+  /**
+   * How long to wait for the services to converge, which includes the time to pull their images.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Mixin private StackFiles files = new StackFiles();
@@ -126,7 +131,8 @@ final class UpCommand implements Callable<Integer> {
                   : NodeSocket.serve(
                       engine, node, seat, metrics, runtime.engine(JvmImages.NONE), forTasks, out);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
-        if (stack != null && !signal.isAsked()) { // it may have been, before there was a node
+        // The shutdown may have been requested before the node existed.
+        if (stack != null && !signal.isAsked()) {
           StackLaunch launch =
               new StackLaunch(node.swarm(), out, TIMEOUT, UnaryOperator.identity());
           launch.announce(stack, launch.deploy(stack).behind(), List.of());

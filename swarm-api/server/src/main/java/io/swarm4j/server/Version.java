@@ -3,7 +3,7 @@ package io.swarm4j.server;
 import io.swarm4j.internal.ArtifactVersions;
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code --version} prints. */
+/** Provides the text that {@code --version} prints. */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {

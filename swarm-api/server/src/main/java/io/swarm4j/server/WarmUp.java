@@ -17,12 +17,12 @@ import java.util.Map;
 import picocli.CommandLine;
 
 /**
- * Starts a small swarm on loopback the way servers do, and ends: the JVM that runs it writes the
- * classes that this takes into an archive, from which later nodes have them at once. The machine's
- * own settings, Docker Engine and network devices are left alone.
+ * The program behind {@code swarm4j prepare}, which starts a small swarm on loopback and then
+ * exits. The JVM records the loaded classes in a class data sharing archive, from which later nodes
+ * start faster. The machine's own settings, Docker Engine and network devices are not used.
  *
- * <p>The arguments, if any, are the command of a second JVM without its main class. That one runs
- * only a worker, for an archive without the classes of a manager.
+ * <p>The optional arguments are the command line of a second JVM, without its main class. That JVM
+ * runs only a worker, to create an archive without the classes of a manager.
  */
 final class WarmUp {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -40,7 +40,8 @@ final class WarmUp {
   public static void main(String[] args) throws Exception {
     Main.line();
     if (args.length > 0 && args[0].equals(WORKER)) {
-      String settings = new String(System.in.readAllBytes(), UTF_8); // they hold a token
+      // The settings come from standard input, because they contain a join token.
+      String settings = new String(System.in.readAllBytes(), UTF_8);
       new WarmUp(Path.of(args[1]), List.of()).run("w2", settings, (node, signal) -> {});
     } else {
       try (TemporaryFolder folder = TemporaryFolder.create()) {
@@ -49,10 +50,13 @@ final class WarmUp {
         swarm.run("m1", "runtime = process", swarm::addManager);
       }
     }
-    System.exit(0); // no thread of a library shall keep it
+    System.exit(0); // Exit explicitly, so that no library thread keeps the JVM alive.
   }
 
-  /** Its Docker Engine is the first node, which speaks that API. */
+  /**
+   * Starts and stops a worker with the Docker runtime. The worker uses the first node as its Docker
+   * Engine, because that node serves the same API.
+   */
   private void addWorker(SwarmNode first, EndSignal unused) throws Exception {
     String settings =
         "docker-host = unix://" + socket("m1").toUri().getRawPath() + join(first, NodeRole.WORKER);
@@ -62,7 +66,10 @@ final class WarmUp {
     }
   }
 
-  /** Workers can do without their own archive, so a failure is only printed. */
+  /**
+   * Runs a worker in the second JVM, to create the class archive for workers. A failure is only
+   * printed, because workers can also use the archive of managers.
+   */
   private void runWorkerApart(String settings) {
     List<String> command = new ArrayList<>(workerJvm);
     command.addAll(List.of(WarmUp.class.getName(), WORKER, folder.toString()));

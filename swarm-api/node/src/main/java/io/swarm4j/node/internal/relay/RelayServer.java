@@ -43,9 +43,12 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server side of the TCP relay: connects tunnels from other machines to the tasks of this node.
- * Only members of the swarm are heard, and they reach nothing but the ports that these tasks are
- * known to have: at the address of a task, other programs of the machine may listen, too.
+ * The server side of the TCP relay, which connects tunnels from other machines to the tasks of this
+ * node.
+ *
+ * <p>Only members of the swarm may connect, and only to the known ports of this node's running
+ * tasks. The ports are restricted because other programs on the machine may also listen on a task's
+ * address. Each connection is handled on one of the given Netty event loops.
  */
 final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoCloseable {
   private static final long HANDSHAKE_SECONDS = 5;
@@ -60,10 +63,11 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
   private final Server server;
 
   /**
-   * Listens.
+   * Starts listening on the given address.
    *
-   * @param views gives the state that tells the members, and this node's tasks
-   * @throws UnavailableException if the address is taken
+   * @param views returns the state from which the members of the swarm and this node's tasks are
+   *     read
+   * @throws UnavailableException if the address is in use
    */
   RelayServer(
       InetSocketAddress address,
@@ -88,7 +92,8 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
             .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveTime(MIN_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS) // ends what a lost machine left
+            // Keep-alive closes the connections of a machine that has disappeared.
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .maxInboundMessageSize(LARGEST_MESSAGE)
             .addService(
@@ -107,7 +112,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
     return server.getPort();
   }
 
-  /** Who may have connections carried. */
+  /** Allows relay calls from every node that is in this node's view of the swarm. */
   private final class Members implements AuthInterceptor.Membership {
     @Override
     public int featureLevel() {
@@ -151,13 +156,18 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .handler(new Nothing());
-    // On the socket's loop, so that its handler is there first: epoll reads all that a task has
-    // sent as soon as the task closes, whether or not it was asked to read.
+    // Connect on the socket's event loop, so that the handler is installed before any data is read.
+    // When a task closes its socket, epoll reads all remaining data even if no read was requested.
     loop.execute(() -> incoming.open(bootstrap.connect(target)));
     return incoming;
   }
 
-  /** Where a task of this node listens. */
+  /**
+   * Returns the socket address at which to connect to a task of this node.
+   *
+   * @throws UnavailableException unless the task is running on this node and has the requested
+   *     address and port
+   */
   private InetSocketAddress target(TaskId id, HostPort place) {
     View view = views.get();
     Task task = view.task(id);
@@ -182,11 +192,14 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
     server.shutdownNow();
   }
 
-  /** Until the connection is there. */
+  /** A placeholder handler for a socket that is still connecting. */
   @ChannelHandler.Sharable
   private static final class Nothing extends ChannelInboundHandlerAdapter {}
 
-  /** A call of another node; what it says before the task has accepted waits on the wire. */
+  /**
+   * An incoming relay call from another node. No message is requested until the task has accepted
+   * the connection, so flow control holds back early data.
+   */
   private static final class Incoming extends ServerCall.Listener<byte[]>
       implements RelayedConnection.Call {
     private final ServerCall<byte[], byte[]> call;
@@ -214,14 +227,15 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
                 } else {
                   RelayedConnection begun = new RelayedConnection(opened, this);
                   relayed = begun;
-                  call.sendHeaders(new Metadata()); // tells that the task has accepted
+                  // The headers tell the caller that the task has accepted the connection.
+                  call.sendHeaders(new Metadata());
                   opened.pipeline().addLast(begun);
                   begun.begin();
                 }
               });
     }
 
-    /** On the socket's loop, to which all of this belongs. */
+    /** Runs an action on the socket's event loop, to which the state of this call is confined. */
     private void onLoop(Runnable task) {
       loop.execute(task);
     }

@@ -12,13 +12,16 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.DuplexChannel;
 import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 
 /**
- * Copies bytes both ways between a local socket and a relay call, with backpressure. Belongs to the
- * socket's event loop.
+ * Copies bytes in both directions between a local socket and a relay call, with backpressure. All
+ * methods must be called on the socket's event loop.
  */
 final class RelayedConnection extends ChannelInboundHandlerAdapter {
   private static final byte[] END = {};
 
-  /** Messages that may be on their way to the socket. */
+  /**
+   * The maximum number of messages that have been requested from the call but not yet written to
+   * the socket.
+   */
   private static final int WINDOW = 16;
 
   private final Channel socket;
@@ -29,18 +32,21 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
   private int unwritten;
   private boolean over;
 
-  /** The other machine's end. */
+  /** The gRPC call that connects this socket to the other machine. */
   interface Call {
 
-    /** Whether it takes more without a need to keep it here. */
+    /** Returns whether the call can send more data without buffering it locally. */
     boolean isReady();
 
     void send(byte[] data);
 
-    /** Asks for the next message. */
+    /** Requests one more message from the other machine. */
     void request();
 
-    /** Ends the call: gracefully, or as a socket that is reset. */
+    /**
+     * Ends the call. If {@code broken} is true, the call is aborted like a reset socket; otherwise
+     * it is closed gracefully.
+     */
     void end(boolean broken);
   }
 
@@ -49,12 +55,12 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     this.call = call;
   }
 
-  /** Closes a socket, soon. */
+  /** Closes a socket asynchronously. */
   static void close(Channel socket) {
     var unused = socket.close();
   }
 
-  /** Begins to carry both directions. */
+  /** Starts copying in both directions. */
   void begin() {
     for (int i = 0; i < WINDOW; i++) {
       call.request();
@@ -62,7 +68,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     read();
   }
 
-  /** The other machine takes more. */
+  /** Resumes reading from the socket, because the call can send more data. */
   void ready() {
     read();
   }
@@ -102,7 +108,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** What the other machine has sent. */
+  /** Writes data from the other machine to the socket. An empty array marks the end of the data. */
   void heard(byte[] data) {
     if (over) {
       return;
@@ -126,7 +132,10 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
                 });
   }
 
-  /** Tells the socket that nothing more follows, once it has got the rest. */
+  /**
+   * Shuts down the socket's output once the other machine has finished sending and all its data has
+   * been written.
+   */
   private void finishHearing() {
     if (heardAll && unwritten == 0) {
       var unused = ((DuplexChannel) socket).shutdownOutput().addListener(done -> endIfDone());
@@ -141,10 +150,13 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** The call is over: the socket is reset, unless all was said. */
+  /**
+   * Handles the end of the call. The socket is reset, unless the call ended normally after the
+   * other machine had finished sending.
+   */
   void ended(boolean inOrder) {
     if (over || (inOrder && heardAll)) {
-      return; // the socket is closed when it has got the rest
+      return; // The socket is closed after the remaining data has been written.
     }
     over = true;
     socket.config().setOption(ChannelOption.SO_LINGER, 0);

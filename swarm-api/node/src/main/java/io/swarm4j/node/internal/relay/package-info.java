@@ -1,6 +1,7 @@
 /**
- * <strong>Not API.</strong> The user-space data plane across machines: the network state that nodes
- * are sent, and the TCP relay between them.
+ * <strong>Not API.</strong> Extends the user-space data plane across machines, by relaying TCP
+ * connections between nodes over gRPC. Start with {@link
+ * io.swarm4j.node.internal.relay.HostDataPlane}.
  */
 @NullMarked
 package io.swarm4j.node.internal.relay;

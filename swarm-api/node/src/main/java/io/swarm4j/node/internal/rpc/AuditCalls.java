@@ -17,16 +17,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the audit trails of managers. Thread-safe; does not block. */
+/**
+ * Collects the audit trails of all managers into one report. This class is thread-safe and does not
+ * block.
+ */
 public final class AuditCalls {
   private final ManagerClient client;
   private final NodeId self;
   private final Supplier<Part> own;
 
   /**
-   * Asks through {@code client}.
+   * Creates a collector that calls the other managers through {@code client}.
    *
-   * @param own the part of this manager, whose id is {@code self}
+   * @param own returns the audit trail of this manager, whose id is {@code self}
    */
   public AuditCalls(ManagerClient client, NodeId self, Supplier<Part> own) {
     this.client = client;
@@ -34,7 +37,11 @@ public final class AuditCalls {
     this.own = own;
   }
 
-  /** Completes when all have answered or the limit is over; never fails. */
+  /**
+   * Requests the audit trail of each manager. The returned stage completes when all managers have
+   * responded or timed out. It never fails, because the report lists the managers that did not
+   * respond.
+   */
   public CompletionStage<AuditReport> ask(Collection<Node> managers, Duration limit) {
     List<CompletableFuture<Answer>> answers =
         managers.stream().map(manager -> ask(manager, limit).toCompletableFuture()).toList();
@@ -81,6 +88,9 @@ public final class AuditCalls {
     return new AuditReport(parts, missing);
   }
 
-  /** One of the two. */
+  /**
+   * The result for one manager, which is either its audit trail or the reason why the trail is
+   * missing.
+   */
   private record Answer(@Nullable Part part, @Nullable Missing missing) {}
 }

@@ -30,22 +30,27 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Authenticates and authorizes each gRPC call before its messages are read: protocol version,
- * certificate, membership and role.
+ * Authenticates and authorizes each gRPC call before its messages are read. It checks the caller's
+ * protocol version, certificate, membership and role.
  */
 public final class AuthInterceptor implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
 
-  /** Who calls; absent where a certificate is not needed. */
+  /**
+   * The authenticated identity of the caller. It is absent for methods that need no certificate.
+   */
   static final Context.Key<NodeIdentity> CALLER = Context.key("swarm4j-caller");
 
-  /** Which process of the caller it is; null if it does not say. */
+  /**
+   * The id that distinguishes the calling process from other processes of the same node, or null if
+   * the caller sent none.
+   */
   static final Context.Key<@Nullable String> INCARNATION = Context.key("swarm4j-incarnation");
 
-  /** What the caller speaks. */
+  /** The protocol versions that the caller supports. */
   static final Context.Key<Versions> VERSIONS = Context.key("swarm4j-versions");
 
-  /** Methods that take no certificate. */
+  /** The methods that can be called without a node certificate. */
   static final Set<String> UNAUTHENTICATED =
       Set.of(NodeProtocol.JOIN.getFullMethodName(), NodeProtocol.MEET.getFullMethodName());
 
@@ -56,11 +61,17 @@ public final class AuthInterceptor implements ServerInterceptor {
           NodeProtocol.AUDIT.getFullMethodName(),
           NodeProtocol.MANAGE.getFullMethodName());
 
-  /** Methods whose messages hold none of the swarm's objects: nodes left behind may call them. */
+  /**
+   * The methods whose messages contain no objects of the swarm's state. A node can call these
+   * methods even if it does not support the swarm's feature level.
+   */
   private static final Set<String> WITHOUT_OBJECTS =
       Set.of(NodeProtocol.STREAMS.getFullMethodName(), NodeProtocol.LEAVE.getFullMethodName());
 
-  /** Calls that last: a caller that may not make them any more is cut off. */
+  /**
+   * The long-lived calls that any member may make. Such a call is authorized again for each
+   * message, and is closed when the caller is no longer a member.
+   */
   private static final Set<String> LASTING = Set.of(RelayProtocol.CONNECT.getFullMethodName());
 
   private final NodeTls.Source own;
@@ -73,24 +84,30 @@ public final class AuthInterceptor implements ServerInterceptor {
     this.membership = membership;
   }
 
-  /** What the swarm's state says of itself and of a node. */
+  /** Supplies the facts from the swarm's state that are needed to authorize a call. */
   public interface Membership {
 
-    /** What every node of the swarm must understand: see {@link FeatureLevel}. */
+    /** Returns the {@link FeatureLevel} that every node of the swarm must support. */
     int featureLevel();
 
     /**
-     * Whether a node may call.
+     * Checks whether a node may make a call.
      *
-     * @param asManager whether only managers may
-     * @return why not; null if it may
+     * @param asManager whether the call is restricted to managers
+     * @return the status with which to reject the call, or null if the call is allowed
      */
     @Nullable Status judge(NodeIdentity node, boolean asManager);
 
-    /** Why this manager can serve no calls any more; null if it can. */
+    /**
+     * Returns the status with which to reject all calls because this manager has failed, or null if
+     * it can serve calls.
+     */
     @Nullable Status broken();
 
-    /** Trailers that lead to the manager that takes sessions; null if this one does. */
+    /**
+     * Returns the trailers that redirect a session to the leader, or null if this manager accepts
+     * sessions itself.
+     */
     default @Nullable Metadata redirect() {
       return null;
     }
@@ -112,8 +129,9 @@ public final class AuthInterceptor implements ServerInterceptor {
     if (UNAUTHENTICATED.contains(method)) {
       return next.startCall(call, headers);
     }
-    // Before the certificate, which costs more than the handshake: after an election thousands ask.
-    // A join is told where the leader is without any.
+    // Redirect before verifying the certificate, which costs more than the handshake, because
+    // thousands of nodes call after an election. This reveals nothing new, since a join request
+    // also learns the leader's address without a certificate.
     Metadata redirect =
         method.equals(NodeProtocol.SESSION.getFullMethodName()) ? membership.redirect() : null;
     if (redirect != null) {
@@ -146,14 +164,22 @@ public final class AuthInterceptor implements ServerInterceptor {
         : Contexts.interceptCall(context, call, headers, next);
   }
 
-  /** A manager that has no leader may not have read enough of its log to know the others. */
+  /**
+   * Authorizes a {@code Locate} call from another manager. A caller with a manager certificate is
+   * accepted even if it is not in the local state yet, because a manager without a leader may not
+   * have replayed enough of its log to know its peers.
+   */
   private @Nullable Status judgeAsPeer(NodeIdentity caller) {
     Status denied = membership.judge(caller, true);
     boolean unknownYet = denied != null && denied.getCode() == Status.Code.UNAVAILABLE;
     return unknownYet && caller.role() == NodeRole.MANAGER ? null : denied;
   }
 
-  /** A node that joins or comes back must understand all that the swarm's state may hold by now. */
+  /**
+   * Checks that the caller supports a protocol version that the swarm can use, and returns the
+   * status of the rejection, or null. A joining or returning node must support the swarm's feature
+   * level, so that it understands every object in the state.
+   */
   private @Nullable Status judge(@Nullable Versions caller, String method) {
     Versions spoken =
         WITHOUT_OBJECTS.contains(method)
@@ -194,8 +220,10 @@ public final class AuthInterceptor implements ServerInterceptor {
 
   private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status why) {
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-    boolean repeated = LASTING.contains(method.getFullMethodName()); // for each task, each second
-    boolean retried = why.getCode() == Status.Code.UNAVAILABLE; // until a manager leads
+    // A rejected relay call is repeated every second for each task.
+    boolean repeated = LASTING.contains(method.getFullMethodName());
+    // The caller retries until there is a leader.
+    boolean retried = why.getCode() == Status.Code.UNAVAILABLE;
     LOG.atLevel(repeated || retried ? Level.DEBUG : Level.INFO)
         .log(
             "call {} from {} refused: {}",

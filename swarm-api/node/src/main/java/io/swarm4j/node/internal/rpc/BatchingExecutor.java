@@ -8,9 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An executor that batches work for an event loop: waking the loop's thread, and then those of the
- * connections for the answer, costs more than the heartbeat of a node itself. Thread-safe; keeps
- * the order.
+ * An executor that collects work for 20 ms and then submits it to an event loop together. It is
+ * used for heartbeats, because waking the loop's thread, and then the network threads for the
+ * response, costs more than processing one heartbeat. This class is thread-safe and preserves the
+ * order of the work.
  */
 final class BatchingExecutor implements Executor {
   private static final Duration MOMENT = Duration.ofMillis(20);
@@ -34,7 +35,8 @@ final class BatchingExecutor implements Executor {
   private void hand() {
     planned.set(false);
     for (Runnable work = waiting.poll(); work != null; work = waiting.poll()) {
-      loop.execute(work); // one that throws does not harm those after it
+      // Submit each item separately, so that an exception does not affect the following items.
+      loop.execute(work);
     }
   }
 }

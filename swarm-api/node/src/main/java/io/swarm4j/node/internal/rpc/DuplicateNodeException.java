@@ -3,7 +3,10 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 
-/** Two processes claim the same node identity: one of them runs on a copy of the other's data. */
+/**
+ * Thrown when two processes claim the same node identity, which happens when one process runs on a
+ * copy of the other's data directory.
+ */
 public final class DuplicateNodeException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +17,7 @@ public final class DuplicateNodeException extends UnavailableException {
             + "; if its data directory was copied, let one of the two leave and join again");
   }
 
-  /** The same, as a manager said it. */
+  /** Creates the exception from the message that a manager has sent. */
   DuplicateNodeException(String message) {
     super(message);
   }

@@ -11,26 +11,30 @@ import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the calls that reach a manager between its election and the start of its leadership.
- * They wait for that moment: if they were refused, their callers would have to guess when to come
- * back.
+ * Delays the calls that reach a manager after it has won an election but before it is ready to
+ * lead. If these calls were rejected instead, their callers would have to guess when to retry.
  */
 public final class EarlyCalls {
   private final Manager manager;
   private final BooleanSupplier elected;
-  private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>(); // of the loop
+  // Accessed only on the manager's loop.
+  private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
 
   /**
-   * For the calls to {@code manager}.
+   * Creates a queue for the calls to {@code manager}.
    *
-   * @param elected whether the log has it for the leader, ready or not
+   * @param elected returns whether Raft reports this manager as the leader, even if the manager is
+   *     not ready to lead yet
    */
   public EarlyCalls(Manager manager, BooleanSupplier elected) {
     this.manager = manager;
     this.elected = elected;
   }
 
-  /** Completes once it is clear whether this manager leads; fails if the caller gives up before. */
+  /**
+   * Returns a stage that completes once this manager either is ready to lead or is not the elected
+   * leader. The stage fails if the caller cancels its gRPC call first.
+   */
   CompletionStage<@Nullable Void> decided() {
     if (manager.isLeading() || !elected.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
@@ -54,11 +58,13 @@ public final class EarlyCalls {
   }
 
   /**
-   * Lets all continue unless this manager is still about to lead. On the manager's loop.
+   * Resumes all waiting calls, unless this manager is elected but still not ready to lead. This
+   * method must be called on the manager's loop.
    *
-   * <p>They continue behind whatever the same event sets off: one may be a call of this manager to
-   * itself, for a request that it now runs on its own. The request has to come first, so that the
-   * call finds it done and changes nothing.
+   * <p>The calls are queued behind the other work that the leadership change has triggered. A
+   * waiting call may be a request that this manager forwarded to itself and now runs locally. The
+   * local run must come first, so that the forwarded call finds the request completed and changes
+   * nothing.
    */
   public void poll() {
     if (!waiting.isEmpty() && (manager.isLeading() || !elected.getAsBoolean())) {

@@ -14,11 +14,14 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the typed exceptions to gRPC statuses, and back. */
+/** Converts Swarm4J's exceptions to gRPC statuses, and back. */
 public final class GrpcErrors {
   private GrpcErrors() {}
 
-  /** What a call that failed with {@code failure} is answered. */
+  /**
+   * Returns the gRPC status with which a server responds to a call that failed with {@code
+   * failure}.
+   */
   static Status of(Throwable failure) {
     Throwable cause = Waiting.cause(failure);
     return status(cause).withDescription(String.valueOf(cause.getMessage())).withCause(cause);
@@ -41,7 +44,10 @@ public final class GrpcErrors {
     return Status.INTERNAL;
   }
 
-  /** What the caller of {@code peer} gets to see. */
+  /**
+   * Converts the status of a failed call to the exception that the caller sees. {@code peer} is the
+   * address of the called manager, for use in the message.
+   */
   public static SwarmException toException(Status status, String peer) {
     String text = status.getDescription() == null ? "no reason given" : status.getDescription();
     Throwable cause = status.getCause();
@@ -74,7 +80,8 @@ public final class GrpcErrors {
             peer + " does not speak TLS: it is no manager's node API, check the port", each);
       }
     }
-    String why = text.lines().findFirst().orElse(text); // the next ones are for who debugs Netty
+    // The remaining lines contain only Netty's debugging details.
+    String why = text.lines().findFirst().orElse(text);
     String detail = cause == null ? null : root(cause).getMessage();
     if (detail != null && !why.contains(detail)) {
       why += " (" + detail + ")";
@@ -82,7 +89,10 @@ public final class GrpcErrors {
     return new UnavailableException("manager " + peer + " is unreachable: " + why, orNew(cause));
   }
 
-  /** Whether a connection failed since the peer is not trusted, or does not speak TLS. */
+  /**
+   * Returns whether a connection failed because the peer's certificate is not trusted, or because
+   * the peer does not speak TLS.
+   */
   static boolean isStranger(@Nullable Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof CertificateException || isPlain(each)) {
@@ -92,7 +102,10 @@ public final class GrpcErrors {
     return false;
   }
 
-  /** The shaded class of the library, known by its name only. */
+  /**
+   * Returns whether the failure means that the peer does not speak TLS. Netty's exception class is
+   * shaded, so it is recognized by its simple name.
+   */
   private static boolean isPlain(Throwable failure) {
     return failure.getClass().getSimpleName().equals("NotSslRecordException")
         || String.valueOf(failure.getMessage()).contains("plaintext connection");
@@ -110,7 +123,10 @@ public final class GrpcErrors {
     return root;
   }
 
-  /** Trailers that lead to the leader. */
+  /**
+   * Returns trailers that redirect the caller to the leader's address. The trailers are empty if
+   * {@code leader} is null.
+   */
   public static Metadata leadTo(@Nullable String leader) {
     Metadata trailers = new Metadata();
     if (leader != null) {

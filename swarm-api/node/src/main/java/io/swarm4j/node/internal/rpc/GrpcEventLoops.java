@@ -17,8 +17,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketCh
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 
 /**
- * The Netty event loops of a node's gRPC connections: native epoll where it is present, which takes
- * less time per message, else the JDK's selectors.
+ * Owns the two Netty event loop threads that a node's gRPC servers and clients share. Code that
+ * runs on these threads must not block. The native epoll transport is used where it is available,
+ * because it takes less time per message, and the JDK's NIO transport is used otherwise.
  */
 public final class GrpcEventLoops implements AutoCloseable {
   static {
@@ -45,7 +46,10 @@ public final class GrpcEventLoops implements AutoCloseable {
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** A new listening channel, whose connections pass {@code first} before they are served. */
+  /**
+   * Creates a server channel that passes each accepted connection through the handler {@code first}
+   * before gRPC serves it.
+   */
   ServerChannel listener(ChannelHandler first) {
     ServerChannel channel = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     channel.pipeline().addFirst(first);

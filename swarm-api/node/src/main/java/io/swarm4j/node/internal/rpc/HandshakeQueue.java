@@ -13,21 +13,28 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the connections of a listening channel at the rate at which their TLS handshakes end.
+ * Limits the number of concurrent TLS handshakes on a server channel, by queuing accepted
+ * connections until earlier handshakes have finished.
  *
- * <p>A handshake takes milliseconds on the threads that also carry the sessions. Thousands at once
- * would delay every heartbeat, and all time out together. So a few are under way at a time, and the
- * others wait unread. The newest goes first, because its client is the least likely to give up
- * before the end.
+ * <p>A handshake takes milliseconds on the threads that also carry the sessions of the nodes.
+ * Thousands of simultaneous handshakes would delay every heartbeat, and would all time out
+ * together. The newest waiting connection is admitted first, because its client is the least likely
+ * to give up before the handshake completes.
  */
 final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   static final int AT_A_TIME = 32;
   static final int MAX_WAITING = 4096;
 
-  /** How long a handshake keeps its turn: a client that stands still must not hold up others. */
+  /**
+   * How long a handshake counts against the concurrency limit, so that a stalled client cannot
+   * block other clients.
+   */
   static final long TURN_MILLIS = 500;
 
-  /** Before an agent gives up, and late enough for it to take the manager for busy and back off. */
+  /**
+   * How long a connection may wait in the queue before it is dropped. The time is shorter than an
+   * agent's own timeout, but long enough for the agent to consider the manager busy and back off.
+   */
   static final long WAIT_MILLIS = 6000;
 
   private final Map<SocketAddress, Future<?>> turns = new HashMap<>();
@@ -52,7 +59,10 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
     waiting.addLast(new Waiting(connection, expiry));
   }
 
-  /** The handshake with a client has ended. Any thread. */
+  /**
+   * Reports that the handshake with a client has finished or failed, so that the next connection
+   * can be admitted. This method can be called from any thread.
+   */
   void ended(@Nullable SocketAddress client) {
     ChannelHandlerContext context = listener;
     if (context != null && client != null) {
@@ -87,7 +97,8 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   private void dropOldest() {
     Waiting oldest = waiting.removeFirst();
     oldest.expiry().cancel(false);
-    oldest.connection().unsafe().closeForcibly(); // as Netty closes one that has no event loop
+    // Netty also closes a channel this way if the channel has no event loop yet.
+    oldest.connection().unsafe().closeForcibly();
   }
 
   @Override

@@ -4,28 +4,32 @@ import io.swarm4j.model.Check;
 import java.net.InetSocketAddress;
 
 /**
- * A host and a port, as in {@code 10.0.0.7:2377} or {@code [fd00::7]:2377}.
+ * A host and a port, such as {@code 10.0.0.7:2377} or {@code [fd00::7]:2377}.
  *
- * @param host name or address, without brackets
- * @param port 0 to 65535
+ * @param host a host name or IP address, without brackets
+ * @param port a port from 0 to 65535
  */
 public record HostPort(String host, int port) {
-  /** Docker's port for the node API. */
+  /** The default port of the node API, which is the same as Docker's. */
   public static final int DEFAULT_PORT = 2377;
 
-  /** The highest port that there is. */
+  /** The highest valid port number. */
   public static final int HIGHEST = 65_535;
 
   /**
-   * Reads an address; without a port it gets the default one.
+   * Parses {@code HOST[:PORT]}, using {@link #DEFAULT_PORT} if the text has no port.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if it is none
+   * @throws io.swarm4j.model.InvalidSpecException if the text is not a valid address
    */
   public static HostPort parse(String text) {
     return parse(text, DEFAULT_PORT);
   }
 
-  /** The same with another port for one that has none. */
+  /**
+   * Parses {@code HOST[:PORT]}, using the port {@code otherwise} if the text has no port.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if the text is not a valid address
+   */
   public static HostPort parse(String text, int otherwise) {
     boolean bare =
         text.indexOf(':') < 0
@@ -43,17 +47,20 @@ public record HostPort(String host, int port) {
     return new HostPort(host, Integer.parseInt(port));
   }
 
-  /** The socket address, its name looked up now. */
+  /** Returns the socket address, and resolves the host name now. The lookup may block. */
   public InetSocketAddress resolve() {
     return new InetSocketAddress(host, port);
   }
 
-  /** The same for a client that looks the name up with each connection. */
+  /**
+   * Returns an unresolved socket address, for a client that resolves the host name for each
+   * connection.
+   */
   public InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
   }
 
-  /** The same host with another port. */
+  /** Returns an address with the same host and the given port. */
   public HostPort withPort(int newPort) {
     return new HostPort(host, newPort);
   }

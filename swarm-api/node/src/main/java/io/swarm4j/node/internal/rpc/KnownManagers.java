@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The manager addresses that a node knows, with the last known leader first. Thread-safe. */
+/**
+ * The manager addresses that a node knows, and the address of the presumed leader. This class is
+ * thread-safe.
+ */
 public final class KnownManagers {
   private final Set<String> addresses = new LinkedHashSet<>();
   private final Set<String> tried = new HashSet<>();
@@ -24,10 +27,11 @@ public final class KnownManagers {
   private @Nullable String leader;
 
   /**
-   * Starts with what is known; the first is presumed to lead, as it did when the list was made.
+   * Creates the list from saved addresses. The first address is presumed to be the leader, because
+   * the leader came first when the list was saved.
    *
-   * @param changed gets the addresses whenever they or their order have changed, on the caller's
-   *     thread
+   * @param changed receives the addresses whenever they or their order change, on the thread that
+   *     made the change
    */
   public KnownManagers(List<String> known, Consumer<List<String>> changed) {
     this.addresses.addAll(known);
@@ -35,7 +39,7 @@ public final class KnownManagers {
     this.leader = known.isEmpty() ? null : known.get(0);
   }
 
-  /** Replaces what is known; an empty list is not believed. */
+  /** Replaces the known addresses. An empty list is ignored. */
   public void set(List<String> known) {
     List<String> news;
     synchronized (this) {
@@ -49,24 +53,33 @@ public final class KnownManagers {
     changed.accept(news);
   }
 
-  /** Addresses to try after the known ones, for good. */
+  /**
+   * Sets fallback addresses that are tried after the known addresses. {@link #set} does not replace
+   * these addresses.
+   */
   public synchronized void alsoTry(List<String> more) {
     seeds = List.copyOf(more);
   }
 
-  /** The same until there is a session again: a manager has said that it is there. */
+  /**
+   * Adds a fallback address that a manager has reported for itself. The address is discarded when
+   * this node next opens a session.
+   */
   public synchronized void suggest(NodeId manager, String address) {
     suggested.put(manager, address);
   }
 
-  /** The manager at an address has opened a session. */
+  /**
+   * Records that the manager at {@code address} has accepted a session, and is therefore the
+   * leader.
+   */
   synchronized void reached(String address) {
     leader = address;
     tried.clear();
     suggested.clear();
   }
 
-  /** {@link #all}, and then the other places where a manager may be. */
+  /** Returns the addresses of {@link #all}, followed by the suggested and fallback addresses. */
   public synchronized List<HostPort> candidates() {
     return Stream.concat(all().stream(), others().map(HostPort::parse)).distinct().toList();
   }
@@ -75,12 +88,15 @@ public final class KnownManagers {
     return Stream.concat(suggested.values().stream(), seeds.stream());
   }
 
-  /** A manager has said who leads; null if it does not know. */
+  /** Records the address of the presumed leader. Null means that the leader is unknown. */
   synchronized void leads(@Nullable String address) {
     leader = address;
   }
 
-  /** A manager has left this node without an answer: another one is asked next. */
+  /**
+   * Records that the manager at {@code address} did not respond, so that another manager is tried
+   * next.
+   */
   synchronized void isSilent(String address) {
     tried.add(address);
     if (address.equals(leader)) {
@@ -88,7 +104,7 @@ public final class KnownManagers {
     }
   }
 
-  /** All of them, the presumed leader first. */
+  /** Returns the known manager addresses, with the presumed leader first. */
   public synchronized List<HostPort> all() {
     List<String> ordered = new ArrayList<>();
     if (leader != null) {
@@ -99,10 +115,11 @@ public final class KnownManagers {
   }
 
   /**
-   * The presumed leader, else any that has not had its turn; the presumption ends with that, and is
-   * renewed by who leads.
+   * Returns the manager to connect to next. This is the presumed leader if there is one, and
+   * otherwise a random manager that has not been tried yet. The presumed leader is cleared by this
+   * call, and is set again when a session succeeds or a manager redirects the node.
    *
-   * @throws UnavailableException if none is known
+   * @throws UnavailableException if no manager is known
    */
   synchronized HostPort pick(Chance chance) {
     String presumed = leader;

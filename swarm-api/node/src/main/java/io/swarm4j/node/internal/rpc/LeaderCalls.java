@@ -20,17 +20,24 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the leader: follows redirects from manager to manager, and retries with backoff while none
- * leads, or at once when it learns of a leader. Thread-safe; does not block.
+ * Makes unary gRPC calls to the leader. A call follows redirects from manager to manager. While
+ * there is no leader, the call is retried with backoff, or immediately when a new leader becomes
+ * known. This class is thread-safe and does not block.
  */
 public final class LeaderCalls implements AutoCloseable {
   private static final Duration ONE_TRY = Duration.ofSeconds(5);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
-  /** Short, since a lost leader is replaced within about a second and writes wait for the next. */
+  /**
+   * The longest pause between two rounds of attempts. It is short because a lost leader is replaced
+   * within about a second, and writes are waiting for the new leader.
+   */
   private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
-  /** How long a replaced leader may still answer a call; one that runs does so at once. */
+  /**
+   * How long to keep waiting for a response from a former leader after a new leader is known. A
+   * former leader that is still running responds immediately.
+   */
   private static final Duration GRACE = Duration.ofMillis(200);
 
   private static final double JITTER = 0.5;
@@ -41,10 +48,14 @@ public final class LeaderCalls implements AutoCloseable {
   private final Chance chance;
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
   private final Set<Attempt<?, ?>> pausing = new LinkedHashSet<>(); // of the loop
-  private final Map<Attempt<?, ?>, HostPort> asking = new LinkedHashMap<>(); // of the loop
+  // Accessed only on the loop.
+  private final Map<Attempt<?, ?>, HostPort> asking = new LinkedHashMap<>();
   private volatile boolean closed;
 
-  /** Calls through {@code client}; pauses are kept on {@code loop}. */
+  /**
+   * Creates an instance that sends calls through {@code client}, and schedules retries on {@code
+   * loop}.
+   */
   public LeaderCalls(ManagerClient client, KnownManagers managers, Loop loop, Chance chance) {
     this.client = client;
     this.managers = managers;
@@ -53,12 +64,12 @@ public final class LeaderCalls implements AutoCloseable {
   }
 
   /**
-   * Makes a call.
+   * Calls a method on the leader. Cancelling the returned stage stops further attempts.
    *
-   * @param limit how long to look for a leader
-   * @return the leader's answer, which looks no further once it is cancelled; fails with the {@link
-   *     io.swarm4j.model.SwarmException} that it refused with, or with {@link UnavailableException}
-   *     if none was found in time or this node is closed
+   * @param limit how long to keep looking for a leader
+   * @return a stage with the leader's response; it fails with the leader's {@link
+   *     io.swarm4j.model.SwarmException} if the leader rejects the call, and with {@link
+   *     UnavailableException} if no leader is found in time or this node is closed
    */
   public <Q, A> CompletionStage<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
     Attempt<Q, A> attempt = new Attempt<>(method, request, MonotonicTime.now(loop).plus(limit));
@@ -73,8 +84,9 @@ public final class LeaderCalls implements AutoCloseable {
   }
 
   /**
-   * A manager leads now: calls that pause are made at once, to the one at {@code address} first.
-   * Calls that wait for another manager follow soon, since that one may be silent for good.
+   * Reports that the manager at {@code address} has become the leader. Calls that are waiting to
+   * retry are sent to it immediately. Calls that are waiting for another manager are retried after
+   * a short grace period, because that manager may never respond.
    */
   public void ledBy(String address) {
     managers.leads(address);
@@ -95,7 +107,10 @@ public final class LeaderCalls implements AutoCloseable {
     return closed;
   }
 
-  /** Fails all calls: the loop may end before their answers come. Idempotent. */
+  /**
+   * Fails all pending and future calls, because the loop may stop before their responses arrive.
+   * This method is idempotent.
+   */
   @Override
   public void close() {
     closed = true;
@@ -106,7 +121,10 @@ public final class LeaderCalls implements AutoCloseable {
     return new UnavailableException("this node is closed");
   }
 
-  /** One call on its way through the managers. Loop only. */
+  /**
+   * The state of one call while it tries one manager after another. It must be used only on the
+   * loop.
+   */
   private final class Attempt<Q, A> {
     private final MethodDescriptor<Q, A> method;
     private final Q request;
@@ -119,7 +137,7 @@ public final class LeaderCalls implements AutoCloseable {
     private int tries;
     private @Nullable Refusal last;
 
-    /** Whether a manager was asked in this round that may answer later. */
+    /** Whether any manager in the current round failed in a way that a later retry may fix. */
     private boolean hope;
 
     Attempt(MethodDescriptor<Q, A> method, Q request, MonotonicTime deadline) {
@@ -140,7 +158,7 @@ public final class LeaderCalls implements AutoCloseable {
 
     private void step() {
       if (answer.isDone()) {
-        return; // it was cancelled
+        return; // The call was cancelled.
       }
       HostPort target = next.poll();
       while (target != null && !tried.add(target)) {
@@ -160,13 +178,19 @@ public final class LeaderCalls implements AutoCloseable {
                   loop.execute(() -> end(present, () -> answered(asked, value, failure))));
     }
 
-    /** Treats the current try as timed out, unless it is answered first. */
+    /**
+     * Abandons the current try and starts a new round, unless the response arrives within the grace
+     * period.
+     */
     void abandonSoon() {
       int present = tries;
       loop.schedule(GRACE, () -> end(present, this::round));
     }
 
-    /** Each try ends once: by its answer, or by being abandoned. */
+    /**
+     * Ends the try with the number {@code which} and runs {@code then}, unless that try has already
+     * ended. A try ends either with its response or by being abandoned.
+     */
     private void end(int which, Runnable then) {
       if (which == tries && asking.remove(this) != null) {
         then.run();

@@ -27,11 +27,15 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC client for managers; unary calls to one manager share a connection, because a handshake
- * takes many times as long as an answer. Thread-safe; only closing blocks, within bounds.
+ * The gRPC client for calls to managers. Unary calls to the same manager share a connection,
+ * because a TLS handshake takes many times as long as a call. This class is thread-safe, and {@link
+ * #close} blocks for a bounded time.
  */
 public final class ManagerClient implements AutoCloseable {
-  /** What a manager may say in one message: all assignments of a node, with their secrets. */
+  /**
+   * The maximum size of a message from a manager. One message must be able to hold all assignments
+   * of a node, including their secrets.
+   */
   private static final int LARGEST_MESSAGE = 64 << 20;
 
   private static final long KEEP_ALIVE_SECONDS = 10;
@@ -45,16 +49,17 @@ public final class ManagerClient implements AutoCloseable {
   private boolean closed;
 
   /**
-   * A connection for single calls.
+   * A cached connection for unary calls.
    *
-   * @param tls what it was made with; renewed credentials make a new connection
+   * @param tls the context with which the connection was created; the connection is replaced when
+   *     renewed credentials change the context
    */
   private record Kept(ManagedChannel channel, SslContext tls) {}
 
   /**
-   * Connects by {@code tls}.
+   * Creates a client that takes the TLS context for each new connection from {@code tls}.
    *
-   * @param incarnation tells this process from others with the same identity
+   * @param incarnation distinguishes this process from other processes with the same node identity
    */
   public ManagerClient(Supplier<SslContext> tls, GrpcEventLoops loops, String incarnation) {
     this(tls, loops, incarnation, Versions.OWN);
@@ -70,7 +75,10 @@ public final class ManagerClient implements AutoCloseable {
     this.versions = MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** A connection that the caller closes; it is established with the first call. */
+  /**
+   * Opens a dedicated channel to a manager, which the caller must shut down. The channel connects
+   * when the first call is made.
+   */
   public synchronized ManagedChannel open(HostPort address) {
     return open(address, tls.get());
   }
@@ -92,7 +100,7 @@ public final class ManagerClient implements AutoCloseable {
       return known.channel;
     }
     if (known != null) {
-      known.channel.shutdown(); // calls under way continue
+      known.channel.shutdown(); // Calls in progress continue.
     }
     ManagedChannel channel = open(address, present);
     kept.put(address, new Kept(channel, present));
@@ -100,8 +108,8 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   /**
-   * Gives up a connection that failed: gRPC would wait longer and longer before it tried again, and
-   * not find out for long that the other side is gone without a word.
+   * Removes a failed connection from the cache and shuts it down. Otherwise gRPC would reconnect
+   * with a growing backoff, and would take long to notice a peer that has silently disappeared.
    */
   private synchronized void drop(HostPort address, ManagedChannel channel) {
     Kept known = kept.get(address);
@@ -117,9 +125,10 @@ public final class ManagerClient implements AutoCloseable {
         .eventLoopGroup(loops.group())
         .channelType(loops.connecting())
         .directExecutor()
-        .offloadExecutor(Runnable::run) // the address is resolved already
+        .offloadExecutor(Runnable::run) // The address is already resolved, so nothing blocks.
         .maxInboundMessageSize(LARGEST_MESSAGE)
-        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS) // ends what a partition left open
+        // Keep-alive closes connections that a network partition has left half-open.
+        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .compressorRegistry(PaddedGzipCompressor.registry())
         .intercept(versions)
@@ -127,9 +136,9 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   /**
-   * Makes one call.
+   * Makes one unary call to the manager at {@code address}, without retries.
    *
-   * @return the answer; fails with a {@link Refusal} that holds the reason
+   * @return a stage with the response; it fails with a {@link Refusal} that contains the reason
    */
   public <Q, A> CompletionStage<A> call(
       HostPort address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
@@ -166,7 +175,7 @@ public final class ManagerClient implements AutoCloseable {
 
           @Override
           public void onCompleted() {
-            // the one answer has come, or onError was called
+            // There is nothing to do, because onNext has already delivered the only response.
           }
         });
     return answer;
@@ -177,7 +186,10 @@ public final class ManagerClient implements AutoCloseable {
         || Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 
-  /** Ends all connections, before their threads end. Idempotent. */
+  /**
+   * Closes all connections and waits briefly for them to terminate. Call this method before the
+   * event loops are closed. This method is idempotent.
+   */
   @Override
   public void close() {
     List<ManagedChannel> open;
@@ -205,7 +217,7 @@ public final class ManagerClient implements AutoCloseable {
         address.toString());
   }
 
-  /** Why a manager did not do what it was asked, and who may. */
+  /** The failure of a call to one manager, with the gRPC status and any redirect to the leader. */
   public static final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -220,12 +232,18 @@ public final class ManagerClient implements AutoCloseable {
       this.peer = peer;
     }
 
-    /** Where the caller was led to; null if nowhere. */
+    /**
+     * Returns the address of the leader to which the manager redirected the call, or null if there
+     * was no redirect.
+     */
     @Nullable String leader() {
       return leader;
     }
 
-    /** Whether another manager, or the same one later, may do it. */
+    /**
+     * Returns whether the failure is transient, so that the call may succeed on another manager or
+     * at a later time.
+     */
     public boolean isPassing() {
       return switch (status.getCode()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED, ALREADY_EXISTS, RESOURCE_EXHAUSTED -> true;
@@ -234,8 +252,8 @@ public final class ManagerClient implements AutoCloseable {
     }
 
     /**
-     * Whether the peer is no manager of the swarm at all, or cannot write its log any more, which
-     * waiting does not change.
+     * Returns whether retrying this peer is pointless, because it is not a manager of this swarm or
+     * can no longer write its log.
      */
     boolean isUseless() {
       return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
@@ -243,7 +261,7 @@ public final class ManagerClient implements AutoCloseable {
               && GrpcErrors.isStranger(status.getCause());
     }
 
-    /** What the user of this node gets to see. */
+    /** Converts this failure to the exception that is reported to the user. */
     public RuntimeException toException() {
       return GrpcErrors.toException(status, peer);
     }

@@ -57,10 +57,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements the methods of the node protocol on a manager.
  *
- * @param chain admits what other nodes ask the leader for
- * @param audit what is done through this manager
- * @param learned hears where a manager's copy of the log is
- * @param leader where the leader is found; null if unknown
+ * @param chain applies the admission checks and hooks to the requests of other nodes
+ * @param audit returns the audit trail of this manager
+ * @param learned receives the Raft address of a manager that announces itself
+ * @param leader returns the address of the leader, or null if it is unknown
  */
 public record ManagerRpcService(
     Manager manager,
@@ -126,7 +126,10 @@ public record ManagerRpcService(
     return CompletableFuture.completedFuture(peers.called(caller, request));
   }
 
-  /** Fails if another process has the caller's identity. */
+  /**
+   * Returns a stage that fails with {@link DuplicateNodeException} if another running process has
+   * the caller's node identity.
+   */
   private CompletionStage<Void> requireOnly(NodeId caller, ManageRequest request) {
     try {
       sessions.requireOnly(caller, AuthInterceptor.INCARNATION.get());
@@ -143,7 +146,9 @@ public record ManagerRpcService(
         || group.isAt(caller, request.raft())) {
       return CompletableFuture.completedFuture(null);
     }
-    return peers // its log answers: that of a twin, or its own if the host has both addresses
+    // The caller's Raft member still responds at the old address. That is either a duplicate
+    // process, or the caller itself if its host has both addresses.
+    return peers
         .hasLeft(known.address(), request)
         .thenAccept(
             left -> {
@@ -169,19 +174,28 @@ public record ManagerRpcService(
     return node;
   }
 
-  /** Only now: a manager that could not be added is not sought, and does not count. */
+  /**
+   * Records the addresses of a manager in the state. This happens only after the manager has been
+   * added to the Raft group, so that nodes neither call nor count a manager that could not be
+   * added.
+   */
   private Done noteWhereabouts(Transaction tx, NodeId caller, ManageRequest request) {
     Node node = requireManager(tx, caller);
     Node.ManagerStatus known = node.manager();
     boolean leads = known != null && known.leader();
     Node.ManagerStatus now = new Node.ManagerStatus(leads, true, request.address(), request.raft());
-    if (!now.equals(known)) { // else clients that have just read the node could not update it
+    // A needless write would change the node's version, and fail the update of a client that has
+    // just read the node.
+    if (!now.equals(known)) {
       tx.put(node.withManager(now));
     }
     return new Done(tx.revision());
   }
 
-  /** It was demoted while it was added. */
+  /**
+   * Removes the caller from the Raft group again if it was demoted or removed while it was being
+   * added.
+   */
   private void takeOutAgain(NodeId caller, @Nullable Throwable failure) {
     if (failure != null && Waiting.cause(failure) instanceof PermissionDeniedException) {
       group.remove(caller);
@@ -211,7 +225,9 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<Guests.Place> attach(Guests.Guest request) {
     NodeId caller = AuthInterceptor.CALLER.get().node();
-    AtomicReference<@Nullable ServiceId> id = new AtomicReference<>(); // its name has the id
+    // The id must stay the same if the request runs again, because the name of the service contains
+    // it.
+    AtomicReference<@Nullable ServiceId> id = new AtomicReference<>();
     return chain.submit(
         tx -> {
           id.compareAndSet(null, manager.control().ids().service());

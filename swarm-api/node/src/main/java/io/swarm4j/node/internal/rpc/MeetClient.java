@@ -30,8 +30,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls {@link NodeProtocol#MEET}, each time on a new connection, and believes a reply only with a
- * proof of the cluster's secret. Thread-safe.
+ * Calls {@link NodeProtocol#MEET} on other managers from the member list, using a new connection
+ * for each call. A reply is accepted only with a valid proof of the cluster secret. This class is
+ * thread-safe.
  */
 public final class MeetClient implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -40,7 +41,10 @@ public final class MeetClient implements AutoCloseable {
   private final NodeCredentials own;
   private final ManagerClient client;
 
-  /** Calls with {@code own}, which no other member has to trust. */
+  /**
+   * Creates a client that presents the credentials {@code own}. The other members do not need to
+   * trust these credentials, because the cluster secret authenticates the call.
+   */
   public MeetClient(ClusterSecret secret, NodeCredentials own, GrpcEventLoops loops) {
     this.secret = secret;
     this.own = own;
@@ -48,9 +52,11 @@ public final class MeetClient implements AutoCloseable {
   }
 
   /**
-   * Greets a member. Blocks while its name is looked up.
+   * Sends a greeting to another member. This method blocks while the member's host name is
+   * resolved.
    *
-   * @return fails with a short reason that does not repeat the address
+   * @return a stage with the member's reply; it fails with a short reason that does not include the
+   *     address
    */
   public CompletionStage<Reply> meet(HostPort address, Greeting greeting) {
     if (address.resolve().isUnresolved()) {

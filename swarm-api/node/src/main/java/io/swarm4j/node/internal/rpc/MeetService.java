@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers {@link NodeProtocol#MEET}: sends a nonce, checks the caller's proof of the cluster's
- * secret, and only then replies, with a proof of its own.
+ * The server side of {@link NodeProtocol#MEET}. It sends a nonce and verifies the caller's proof of
+ * the cluster secret. Only then does it send the reply, together with its own proof.
  */
 public final class MeetService implements ServerCallHandler<ToMember, FromMember> {
   private static final Logger LOG = LoggerFactory.getLogger(MeetService.class);
@@ -39,7 +39,11 @@ public final class MeetService implements ServerCallHandler<ToMember, FromMember
   private final Function<Greeting, CompletionStage<Reply>> replies;
   private volatile Instant quietUntil = Instant.MIN;
 
-  /** Has {@code replies} answer the callers that know the secret; it must not block. */
+  /**
+   * Creates the service.
+   *
+   * @param replies computes the reply for a caller that has proved the secret, and must not block
+   */
   public MeetService(
       ClusterSecret secret, Time time, Function<Greeting, CompletionStage<Reply>> replies) {
     this.secret = secret;

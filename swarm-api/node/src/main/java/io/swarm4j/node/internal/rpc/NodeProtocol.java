@@ -31,96 +31,135 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC methods and messages between nodes; messages are records in the store's own encoding, so
- * that the objects of the in-memory protocol travel as they are.
+ * Defines the gRPC methods, headers and messages that nodes exchange. This class has no state.
  *
- * <p>The protocol's version is the {@link io.swarm4j.model.FeatureLevel}. Records only grow at
- * their end; messages that are new have a {@link io.swarm4j.model.SinceLevel} and are not sent to
- * those who do not know them.
+ * <p>Messages are Java records in the store's own encoding, so the objects of the in-process
+ * protocol are sent without conversion. In return, the records are part of the wire format: new
+ * components may be added only at the end of a record.
+ *
+ * <p>The protocol version is the {@link io.swarm4j.model.FeatureLevel}. A newer message is
+ * annotated with {@link io.swarm4j.model.SinceLevel}, and is not sent to nodes that do not support
+ * its level.
  */
 public final class NodeProtocol {
   static {
     TransportInitializer.run();
   }
 
-  /** {@link Versions} that a side speaks: the caller with its call, the manager with its answer. */
+  /**
+   * The header with the {@link Versions} that the sender supports. The caller sends it with a call,
+   * and the manager with its response to a streaming call.
+   */
   public static final Metadata.Key<String> VERSIONS = text("swarm4j-versions");
 
-  /** Where to go instead: address of the leader, if the manager knows it. */
+  /**
+   * The trailer with the address of the leader, which a follower sends to redirect the caller if it
+   * knows the leader.
+   */
   static final Metadata.Key<String> LEADER = text("swarm4j-leader");
 
-  /** Tells a process from the one that had the same identity before it. */
+  /**
+   * The header that distinguishes the calling process from other processes with the same node
+   * identity.
+   */
   static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
-  /** The {@link StateChecksums} of what a node has of its earlier sessions. */
+  /**
+   * The header with the {@link StateChecksums} of the network state that a node has from earlier
+   * sessions.
+   */
   static final Metadata.Key<byte[]> CHECKSUMS =
       Metadata.Key.of("swarm4j-checksums-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-  /** How the leader's refusal of a node that is no member ends, in all versions. */
+  /**
+   * The end of the message with which the leader rejects a removed node. Nodes match on this text,
+   * so it must be the same in all versions.
+   */
   public static final String REMOVED = " was removed from swarm";
 
   private static final String SERVICE = "swarm4j.Node/";
 
-  /** Admits a node that has no certificate yet. */
+  /** Admits a node that has a join token but no certificate yet. */
   public static final MethodDescriptor<JoinRequest, Admission> JOIN =
       method("Join", MethodType.UNARY, JoinRequest.class, Admission.class);
 
-  /** Gives a node a new certificate, for the role that it has now. */
+  /** Issues a new certificate for the calling node, with the node's current role. */
   public static final MethodDescriptor<RenewRequest, Certified> RENEW =
       method("Renew", MethodType.UNARY, RenewRequest.class, Certified.class);
 
-  /** A node's session with the leader's dispatcher. */
+  /** Carries the session between a node's agent and the leader's dispatcher. */
   static final MethodDescriptor<ToManager, FromManager> SESSION =
       method("Session", MethodType.BIDI_STREAMING, ToManager.class, FromManager.class);
 
-  /** Commits what a manager that does not lead has made of a request. Managers only. */
+  /**
+   * Commits the changes that a follower has computed by running a request on its own replica. Only
+   * managers may call this method.
+   */
   public static final MethodDescriptor<WriteRequest, WriteOutcome> WRITE =
       method("Write", MethodType.UNARY, WriteRequest.class, WriteOutcome.class);
 
-  /** Streams to tasks, for a manager that does not lead. Managers only. */
+  /**
+   * Carries a follower's log, exec and attach streams to tasks through the leader. Only managers
+   * may call this method.
+   */
   public static final MethodDescriptor<ToStream, FromStream> STREAMS =
       method("Streams", MethodType.BIDI_STREAMING, ToStream.class, FromStream.class);
 
-  /** Makes the caller one of the group of managers, where it is not yet. Managers only. */
+  /**
+   * Adds the caller to the Raft group if it is not a member yet, and records the caller's
+   * addresses. Only managers may call this method.
+   */
   public static final MethodDescriptor<ManageRequest, Done> MANAGE =
       method("Manage", MethodType.UNARY, ManageRequest.class, Done.class);
 
-  /** The caller says where it is, and the manager that is asked does, too. Managers only. */
+  /**
+   * Exchanges the current addresses of the calling and the called manager, so that they can find
+   * each other without a leader. Only managers may call this method.
+   */
   public static final MethodDescriptor<ManageRequest, ManageRequest> LOCATE =
       method("Locate", MethodType.UNARY, ManageRequest.class, ManageRequest.class);
 
-  /** What the manager that is asked has on record. Managers only. */
+  /** Returns the audit trail of the called manager. Only managers may call this method. */
   static final MethodDescriptor<AuditRequest, AuditReport.Part> AUDIT =
       method("Audit", MethodType.UNARY, AuditRequest.class, AuditReport.Part.class);
 
-  /** Finds what a name stands for, on the networks of the caller's tasks. */
+  /** Resolves a service or task name on the networks of the caller's tasks. */
   public static final MethodDescriptor<Question, Answer> RESOLVE =
       method("Resolve", MethodType.UNARY, Question.class, Answer.class);
 
-  /** Takes the caller out of the swarm. */
+  /**
+   * Reports that the caller is leaving the swarm. The leader marks the node as down, and removes a
+   * manager from the Raft group.
+   */
   public static final MethodDescriptor<LeaveRequest, Done> LEAVE =
       method("Leave", MethodType.UNARY, LeaveRequest.class, Done.class);
 
-  /** Has the caller's tasks moved to other nodes, or gives it tasks again. */
+  /** Drains the calling node before its shutdown, or makes it active again after its restart. */
   public static final MethodDescriptor<DrainRequest, Drained> DRAIN =
       method("Drain", MethodType.UNARY, DrainRequest.class, Drained.class);
 
-  /** Has the swarm hold addresses for a container that the caller's engine runs by itself. */
+  /** Reserves network addresses for a standalone container on the caller's engine. */
   public static final MethodDescriptor<Guest, Place> ATTACH =
       method("Attach", MethodType.UNARY, Guest.class, Place.class);
 
-  /** Tells what the engine has called such a container. */
+  /** Records the id and name that the caller's engine has given a standalone container. */
   public static final MethodDescriptor<Guests.Identity, Done> IDENTIFY =
       method("Identify", MethodType.UNARY, Guests.Identity.class, Done.class);
 
-  /** Gives the addresses of such a container back. */
+  /** Releases the network addresses of a standalone container. */
   public static final MethodDescriptor<DetachRequest, Done> DETACH =
       method("Detach", MethodType.UNARY, DetachRequest.class, Done.class);
 
-  /** The service of members that are configured with a list and a secret. */
+  /**
+   * The name of the gRPC service between managers that form a cluster from a member list and a
+   * shared secret.
+   */
   static final String MEMBER_SERVICE = "swarm4j.Member";
 
-  /** Asks another member what it has, or for a place. The secret is proved, not a certificate. */
+  /**
+   * Asks another manager from the member list for its status, or for admission to the cluster. Both
+   * sides authenticate with the cluster secret instead of a node certificate.
+   */
   static final MethodDescriptor<ToMember, FromMember> MEET =
       method("Meet", MethodType.BIDI_STREAMING, ToMember.class, FromMember.class).toBuilder()
           .setFullMethodName(MEMBER_SERVICE + "/Meet")
@@ -143,13 +182,13 @@ public final class NodeProtocol {
   }
 
   /**
-   * Asks to be admitted.
+   * A node's request to join the swarm.
    *
-   * @param secret the secret of a join token
-   * @param request a PKCS#10 request for the node's key
+   * @param secret the secret part of the join token
+   * @param request a PKCS#10 certificate request for the node's key
    * @param hostname the node's name
-   * @param role the role that the node expects to get; null if it takes any
-   * @param availability whether it takes tasks at first
+   * @param role the role that the node expects, or null if it accepts the role of the token
+   * @param availability the initial availability of the node
    */
   public record JoinRequest(
       Payload secret,
@@ -162,21 +201,21 @@ public final class NodeProtocol {
       availability = Objects.requireNonNullElse(availability, Availability.ACTIVE);
     }
 
-    /** Of a node that takes tasks. */
+    /** Creates a request to join with the availability {@code ACTIVE}. */
     public JoinRequest(Payload secret, Payload request, String hostname, @Nullable NodeRole role) {
       this(secret, request, hostname, role, Availability.ACTIVE);
     }
   }
 
   /**
-   * A node is admitted.
+   * The leader's response to a node that has been admitted.
    *
-   * @param certified its certificate
-   * @param address the address that its tasks and published ports have, which the swarm gave it;
-   *     empty if the node shall say so itself
-   * @param managers where managers are found
-   * @param availability what it was admitted with; managers that do not say so admit every node as
-   *     active
+   * @param certified the node's certificate
+   * @param address the address that the swarm assigned for the node's tasks and published ports, or
+   *     an empty string if the node uses its own address
+   * @param managers the addresses of the managers
+   * @param availability the availability with which the node was admitted; older managers omit it
+   *     and admit every node as active
    */
   public record Admission(
       Certified certified, String address, List<String> managers, Availability availability) {
@@ -186,57 +225,59 @@ public final class NodeProtocol {
     }
   }
 
-  /** Asks for a certificate for a key. */
+  /** A member's request for a new certificate, which contains a PKCS#10 request for the new key. */
   public record RenewRequest(Payload request) {}
 
   /**
-   * A certificate.
+   * A newly issued node certificate.
    *
-   * @param chain the node's, then those that lead to a root, PEM
-   * @param roots the roots to be trusted from now on, PEM
-   * @param group what a manager needs beside it; null for a worker
+   * @param chain the node's certificate followed by the chain to the root, in PEM format
+   * @param roots the root certificates that the node must trust from now on, in PEM format
+   * @param group the Raft group if the node is a manager, or null if it is a worker
    */
   public record Certified(String chain, String roots, @Nullable Group group) {}
 
   /**
-   * The managers' replicated log.
+   * The information that a manager needs to join the Raft group.
    *
-   * @param id identity of the group
-   * @param keys what its entries are encrypted with
+   * @param id the UUID of the Raft group
+   * @param keys the keys with which log entries are encrypted
    */
   public record Group(String id, Payload keys) {}
 
   /**
-   * A manager takes part, or takes part again.
+   * The addresses that a manager announces when it joins the Raft group, restarts or moves.
    *
-   * @param address where nodes find it
-   * @param raft where other managers find its copy of the log
+   * @param address the address at which nodes reach the manager
+   * @param raft the address at which other managers reach the manager's Raft log
    */
   public record ManageRequest(String address, String raft) {}
 
-  /** What a manager says in a session. */
+  /** A message that a manager sends to a node in a session. */
   public sealed interface FromManager {
 
-    /** Something of the dispatcher's. */
+    /** Wraps a message from the dispatcher to the node's agent. */
     record Says(ToNode message) implements FromManager {}
 
-    /** Where managers are found now. */
+    /** Lists the current addresses of the managers. */
     record ManagersAre(List<String> addresses) implements FromManager {}
 
     /**
-     * Which roots are to be trusted, and whether the node shall renew its certificate now: its role
-     * or the root has changed.
+     * Lists the root certificates that the node must trust. If {@code renew} is true, the node must
+     * also renew its certificate now, because its role or the root has changed.
      */
     record Trusts(String roots, boolean renew) implements FromManager {}
 
     /**
-     * What a worker's data plane has to know of the swarm's state.
+     * The part of the swarm's state that a worker's data plane needs, in the format for workers
+     * that do not support the current {@link NetworkDelta}.
      *
-     * @param revision of the manager's state
-     * @param whole whether it replaces all that was said before
-     * @param more whether further parts of the same whole follow; nothing holds before the last
-     * @param puts objects that are there now, with no more in them than is needed
-     * @param deletes objects that are there no more
+     * @param revision the revision of the manager's state
+     * @param whole whether this message is part of a full state that replaces all earlier objects
+     * @param more whether further parts of the full state follow; the state takes effect only with
+     *     the last part
+     * @param puts the new and changed objects, reduced to the fields that the data plane needs
+     * @param deletes the ids of the deleted objects
      */
     @SinceLevel(2)
     record Reachable(
@@ -244,15 +285,17 @@ public final class NodeProtocol {
         implements FromManager {}
 
     /**
-     * The same as a change to what the worker has, also of an earlier session or another leader.
+     * A change to the network state that a worker already has. The worker may have received that
+     * state in an earlier session, or from another leader.
      *
-     * @param restart whether the data plane shall plan anew, instead of following the changes
-     * @param more whether further parts follow; the data plane gets nothing before the last
-     * @param cleared the buckets of {@link StateChecksums} whose objects are dropped first
-     * @param puts batches of encoded objects in the format of zlib; the last object with an id
-     *     counts
-     * @param hashes what to toggle in the checksums
-     * @param bases objects that the worker has: their encodings, one after the other, are the
+     * @param restart whether the data plane must rebuild its configuration from the whole state,
+     *     instead of applying the individual changes
+     * @param more whether further parts follow; a rebuild happens only after the last part
+     * @param cleared the {@link StateChecksums} buckets whose objects the worker must drop first
+     * @param puts batches of encoded objects, each compressed with zlib; if an id occurs more than
+     *     once, the last object wins
+     * @param hashes the hashes that the worker must toggle in its checksums
+     * @param bases the ids of objects that the worker has; their concatenated encodings are the
      *     preset dictionary of {@code puts}
      */
     @SinceLevel(3)
@@ -274,14 +317,17 @@ public final class NodeProtocol {
   }
 
   /**
-   * What a request did to the state that another manager has.
+   * The changes that a follower has computed by running a request on its own replica, which it asks
+   * the leader to commit.
    *
-   * @param base revision of the state that it was run on
-   * @param changes what it became, its revision being {@code base + 1}
-   * @param expected for each put and delete in that order, the version of the object that it
-   *     replaces; 0 for none
-   * @param number tells it from all other requests; the same when it is sent again
-   * @param premises all that a transaction has read; null for another request
+   * @param base the revision of the state on which the request ran
+   * @param changes the resulting changes, as a log entry with the revision {@code base + 1}
+   * @param expected for each put and then each delete, the version of the object that it replaces,
+   *     or 0 if there was none
+   * @param number the unique number of the request, which stays the same when the request is sent
+   *     again
+   * @param premises the objects and versions that a user's transaction has read, or null for any
+   *     other request
    */
   public record WriteRequest(
       long base,
@@ -291,53 +337,56 @@ public final class NodeProtocol {
       @SinceLevel(3) @Nullable List<Premise> premises) {}
 
   /**
-   * What became of a write.
+   * The leader's response to a {@link WriteRequest}.
    *
-   * @param committed the revision that it is part of; null if it was refused since the state on
-   *     which it rests is not the newest
-   * @param newest a revision to catch up with before the request is run again
+   * @param committed the revision in which the write was committed, or null if the write was
+   *     rejected because it was based on outdated state
+   * @param newest the revision that the follower must reach before it runs the request again
    */
   public record WriteOutcome(@Nullable Long committed, long newest) {}
 
   /**
-   * What a manager says in one of its streams by way of the leader; the first part opens it.
+   * A message that a follower sends to a task through the leader. The first message with a new
+   * stream id opens the stream.
    *
-   * @param stream tells streams of one call apart
-   * @param node where the task is
+   * @param stream the id that distinguishes the streams of one gRPC call
+   * @param node the node that runs the task
    */
   public record ToStream(long stream, NodeId node, ToTask part) {}
 
-  /** What a node answers in a stream. */
+  /**
+   * A message from a task's node, which the leader passes to the follower that opened the stream.
+   */
   public record FromStream(long stream, FromTask part) {}
 
-  /** Asks a manager for its audit trail. */
+  /** A request for a manager's audit trail. */
   record AuditRequest() {}
 
   /**
-   * Asks for what a task wants to reach.
+   * A request to resolve a name on behalf of a task.
    *
-   * @param networks those that the task is attached to
+   * @param networks the networks that the task is attached to
    */
   public record Question(String name, List<NetworkId> networks) {}
 
-  /** What a name stands for; empty if for nothing. */
+  /** The addresses to which a name resolves. The list is empty if the name is unknown. */
   public record Answer(List<Ip> addresses) {}
 
-  /** The caller leaves for good. */
+  /** A notification that the caller is leaving the swarm permanently. */
   public record LeaveRequest(String reason) {}
 
   /**
-   * The caller is about to stop for a while, or is back.
+   * A request to drain the caller before its shutdown, or to undo that drain after its restart.
    *
-   * @param begin whether it is about to stop
+   * @param begin true before the shutdown, and false after the restart
    */
   public record DrainRequest(boolean begin) {}
 
   /**
-   * Whether a node is drained.
+   * The response to a {@link DrainRequest}, which says whether the node is now drained.
    *
-   * @param forItsStop whether that ends when the node is back
-   * @param staying its tasks that no other node could ever take
+   * @param forItsStop whether the node drained itself, so that the drain ends when the node returns
+   * @param staying the node's tasks that no other node could ever run
    */
   public record Drained(boolean drained, boolean forItsStop, List<TaskId> staying) {
     public Drained {
@@ -346,45 +395,51 @@ public final class NodeProtocol {
   }
 
   /**
-   * A container of the caller's engine is gone.
+   * A notification that a standalone container on the caller's engine no longer exists.
    *
-   * @param service what stood for it
+   * @param service the placeholder service that held the container's addresses
    */
   public record DetachRequest(ServiceId service) {}
 
-  /** Nothing more to say. */
+  /** The response to a call that has no result other than the revision of the state. */
   public record Done(long revision) {}
 
   /**
-   * A member's one message to another.
+   * The only message that the caller sends in a {@link #MEET} call.
    *
-   * @param proofs one for each secret that it has
+   * @param proofs one proof for each cluster secret that the caller has
    */
   public record ToMember(Payload nonce, Greeting greeting, List<Payload> proofs) {}
 
-  /** First the nonce alone; then, to a caller that has proved the secret, reply and proof. */
+  /**
+   * A message from the called member in a {@link #MEET} call. The first message contains only the
+   * nonce. The second message contains the reply and a proof, and is sent only after the caller has
+   * proved the cluster secret.
+   */
   public record FromMember(Payload nonce, @Nullable Reply reply, @Nullable Payload proof) {}
 
   /**
-   * What a member says about itself.
+   * The status that a member reports about itself when it calls another member.
    *
-   * @param node its identity; null if it has none
-   * @param claim null unless it asks for a place
+   * @param node the caller's node id, or null if it has none yet
+   * @param claim the caller's request for admission, or null if the caller only asks for the other
+   *     member's status
    */
   public record Greeting(Standing standing, @Nullable NodeId node, @Nullable Claim claim) {}
 
   /**
-   * Asks the leader for a place in the cluster.
+   * A member's request to the leader for one of the cluster's manager positions.
    *
-   * @param address where the caller is found
-   * @param request a PKCS#10 request for its key
+   * @param address the address at which the caller can be reached
+   * @param request a PKCS#10 certificate request for the caller's key
    */
   public record Claim(String address, String hostname, Payload request) {}
 
   /**
-   * What the greeted member says.
+   * The called member's reply to a {@link Greeting}.
    *
-   * @param admission null unless a place was claimed and is free
+   * @param admission the caller's admission, or null unless the caller requested a manager position
+   *     and one was free
    */
   public record Reply(Standing standing, @Nullable Admission admission) {}
 }

@@ -28,17 +28,23 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC server of a manager, which nodes and other managers call. */
+/** The gRPC server of a manager, which serves the node protocol to workers and other managers. */
 public final class NodeServer implements AutoCloseable {
-  /** What a node may say in one message: a report of all its tasks. */
+  /**
+   * The maximum size of a message from a node. One message must be able to hold a status report of
+   * all the node's tasks.
+   */
   private static final int LARGEST_MESSAGE = 8 << 20;
 
   private static final int LARGEST_HEADERS = 8 << 10;
 
-  /** How long a connection may take to say who it is. */
+  /** The timeout for the TLS handshake of a new connection. */
   private static final long HANDSHAKE_SECONDS = 5;
 
-  /** How long a connection may stay without any call: few nodes call that seldom. */
+  /**
+   * How long a connection may stay open without an active call. Few nodes make calls less often
+   * than this.
+   */
   private static final long IDLE_SECONDS = 10;
 
   private static final long MIN_KEEP_ALIVE_SECONDS = 5;
@@ -51,7 +57,7 @@ public final class NodeServer implements AutoCloseable {
     this.server = server;
   }
 
-  /** The calls that a manager answers. */
+  /** The handlers for the methods of {@link NodeProtocol}. */
   interface Calls {
     CompletionStage<NodeProtocol.Admission> join(NodeProtocol.JoinRequest request);
 
@@ -81,15 +87,19 @@ public final class NodeServer implements AutoCloseable {
 
     ServerCallHandler<ToStream, FromStream> streams();
 
-    /** Trailers of a refusal, which may lead to another manager. */
+    /**
+     * Returns the trailers for a failed call, which redirect the caller to the leader if this
+     * manager is a follower.
+     */
     Metadata trailers();
   }
 
   /**
-   * Listens as a manager.
+   * Starts a server for a manager.
    *
-   * @param members answers the other members of a configured cluster; null if there is none
-   * @throws UnavailableException if the address is taken or not of this machine
+   * @param members serves the other managers from the cluster's member list, or null if the node
+   *     has no member list
+   * @throws UnavailableException if the address is in use or does not belong to this machine
    */
   public static NodeServer start(
       InetSocketAddress address,
@@ -124,7 +134,10 @@ public final class NodeServer implements AutoCloseable {
     return start(address, tls, loops, limiter, services);
   }
 
-  /** Listens for the other members of a configured cluster alone. */
+  /**
+   * Starts a server that offers only the {@link MeetService}, for a node with a member list that is
+   * not a manager yet.
+   */
   public static NodeServer start(
       InetSocketAddress address, SslContext tls, GrpcEventLoops loops, MeetService members) {
     UnauthenticatedCallLimiter limiter = new UnauthenticatedCallLimiter(loops.group());
@@ -178,7 +191,10 @@ public final class NodeServer implements AutoCloseable {
     }
   }
 
-  /** Without the name and number that the system call has put before it. */
+  /**
+   * Returns the message of a socket error without its prefix, which holds the name and error number
+   * of the system call.
+   */
   static String reason(Throwable refused) {
     String message = String.valueOf(refused.getMessage());
     return message.substring(message.lastIndexOf(": ") + 1).strip();
@@ -207,7 +223,7 @@ public final class NodeServer implements AutoCloseable {
         });
   }
 
-  /** The port that it listens on. */
+  /** Returns the port on which this server listens. */
   public int port() {
     return server.getPort();
   }

@@ -6,11 +6,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * The bounded, ordered send queue of one streaming call, with flow control. A node that lets too
- * much gather is hung up on; it gets the whole state of things when it comes back. Thread-safe.
+ * The bounded, ordered send queue of one streaming call, which respects gRPC's flow control. If the
+ * queue overflows because the node does not read, the call is closed, and the node is brought up to
+ * date when it reconnects. This class is thread-safe.
  */
 final class Outbox<A> {
-  /** Messages that may gather while a node does not read. */
+  /** The maximum number of messages that are queued for a node that is not reading. */
   private static final int MAX_WAITING = 1024;
 
   private final ServerCall<?, A> call;
@@ -18,7 +19,7 @@ final class Outbox<A> {
   private final ArrayDeque<A> waiting = new ArrayDeque<>();
   private boolean closed;
 
-  /** Opens the way back to the caller. */
+  /** Creates a bounded queue for the call, and sends the response headers. */
   Outbox(ServerCall<?, A> call) {
     this(call, MAX_WAITING);
   }
@@ -31,7 +32,7 @@ final class Outbox<A> {
     call.sendHeaders(headers);
   }
 
-  /** The same where what gathers is bounded by other means. */
+  /** Creates a queue without a size limit, for a call whose backlog is bounded by other means. */
   static <A> Outbox<A> unlimited(ServerCall<?, A> call) {
     return new Outbox<>(call, Integer.MAX_VALUE);
   }
@@ -51,14 +52,14 @@ final class Outbox<A> {
     drain();
   }
 
-  /** Sends on, now that the node may have read something. */
+  /** Sends queued messages for as long as the call is ready to accept them. */
   synchronized void drain() {
     while (!closed && !waiting.isEmpty() && call.isReady()) {
       call.sendMessage(waiting.remove());
     }
   }
 
-  /** Ends the call; what waits is dropped. Idempotent. */
+  /** Closes the call and discards the queued messages. This method is idempotent. */
   synchronized void close(Status status, Metadata trailers) {
     if (!closed) {
       closed = true;
@@ -67,7 +68,7 @@ final class Outbox<A> {
     }
   }
 
-  /** The other side has ended the call. */
+  /** Discards the queued messages, because the caller has cancelled the call. */
   synchronized void cancelled() {
     closed = true;
     waiting.clear();

@@ -9,26 +9,31 @@ import org.apache.ratis.thirdparty.io.grpc.Compressor;
 import org.apache.ratis.thirdparty.io.grpc.CompressorRegistry;
 
 /**
- * A gzip compressor that pads the start of each message. At level DEBUG, gRPC logs the first 64
- * bytes of what is sent; in a request to join, the secret of the token would be among them.
+ * A gzip compressor that inserts padding at the start of each message. At the log level DEBUG, gRPC
+ * logs the first 64 bytes that it sends. Without the padding, these bytes would include the secret
+ * of the join token.
  */
 final class PaddedGzipCompressor implements Compressor {
   private static final String GZIP = "gzip";
   private static final int FILLER = 128;
 
-  /** Magic number, deflate, an extra field, no time, no flags, unknown system, its length. */
+  /**
+   * The gzip header. It consists of the magic number, the deflate method, the flag for an extra
+   * field, a zero timestamp, no extra flags, an unknown operating system, and the length of the
+   * extra field that holds the padding.
+   */
   private static final byte[] HEADER = {
     0x1f, (byte) 0x8b, 8, 4, 0, 0, 0, 0, 0, (byte) 0xff, (byte) FILLER, 0
   };
 
-  /** The registry that has this alone. */
+  /** Returns a registry that contains only this compressor. */
   static CompressorRegistry registry() {
     CompressorRegistry registry = CompressorRegistry.newEmptyInstance();
     registry.register(new PaddedGzipCompressor());
     return registry;
   }
 
-  /** Its name in the options of a call. */
+  /** Returns the name by which the options of a call select this compressor. */
   static String name() {
     return GZIP;
   }
@@ -45,7 +50,7 @@ final class PaddedGzipCompressor implements Compressor {
     return new Body(target);
   }
 
-  /** What comes after the header. */
+  /** Writes the compressed data and the gzip trailer, which follow the padded header. */
   private static final class Body extends DeflaterOutputStream {
     private final CRC32 sum = new CRC32();
     private boolean finished;
@@ -72,7 +77,7 @@ final class PaddedGzipCompressor implements Compressor {
       def.end();
     }
 
-    /** Lowest byte first. */
+    /** Writes a 32-bit value in little-endian byte order. */
     private void writeInt(long value) throws IOException {
       for (int shift = 0; shift < 32; shift += 8) {
         out.write((int) (value >>> shift) & 0xff);

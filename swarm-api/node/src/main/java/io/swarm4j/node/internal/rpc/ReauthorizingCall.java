@@ -10,24 +10,28 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming call that is authorized again with each message, and closed once the caller is no
- * longer allowed to make it.
+ * A streaming call that is authorized again for each message, and is closed as soon as the caller
+ * is no longer authorized.
  */
 final class ReauthorizingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final Supplier<@Nullable Status> judge;
   private boolean ended;
 
   /**
-   * Watches {@code call}.
+   * Wraps {@code call}.
    *
-   * @param judge why the caller may not make it now; null if it may
+   * @param judge returns the status with which to close the call, or null while the caller is
+   *     authorized
    */
   ReauthorizingCall(ServerCall<Q, A> call, Supplier<@Nullable Status> judge) {
     super(call);
     this.judge = judge;
   }
 
-  /** Starts the call by {@code next}. */
+  /**
+   * Starts the call through {@code next}, and returns a listener that checks the authorization
+   * before each incoming message.
+   */
   ServerCall.Listener<Q> begin(Function<ServerCall<Q, A>, ServerCall.Listener<Q>> next) {
     return new SimpleForwardingServerCallListener<>(next.apply(this)) {
       @Override
@@ -46,7 +50,10 @@ final class ReauthorizingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     };
   }
 
-  /** Ends the call if not. */
+  /**
+   * Returns whether the call is open and still authorized. Closes the call if the caller has lost
+   * its authorization.
+   */
   private synchronized boolean isPermitted() {
     Status denied = ended ? null : judge.get();
     if (denied != null) {

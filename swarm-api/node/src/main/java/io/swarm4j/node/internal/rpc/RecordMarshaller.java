@@ -15,8 +15,8 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * The gRPC marshaller of records in the store's encoding; an unreadable message fails the call, not
- * the process.
+ * A gRPC marshaller for records in the store's encoding. An unreadable message fails only its own
+ * call, with the status {@code INVALID_ARGUMENT}.
  */
 public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T> {
   private static final RecordCodec CODEC = RecordCodec.create();
@@ -36,7 +36,10 @@ public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T>
     return CODEC.encode(type, value);
   }
 
-  /** Gives {@code reader} values that were encoded one after the other, each with its encoding. */
+  /**
+   * Decodes a sequence of concatenated values, and passes each value to {@code reader} together
+   * with its encoding.
+   */
   public void decodeAll(byte[] bytes, BiConsumer<T, byte[]> reader) {
     ByteBuffer rest = ByteBuffer.wrap(bytes);
     while (rest.hasRemaining()) {
@@ -62,14 +65,20 @@ public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T>
     }
   }
 
-  /** As many bytes as there are: without their number in advance, 8 KiB are taken for a few. */
+  /**
+   * Reads all bytes of the stream. The known length is used where possible, because {@code
+   * readAllBytes} allocates 8 KiB even for a small message.
+   */
   private static byte[] bytes(InputStream stream) throws IOException {
     return stream instanceof KnownLength
         ? stream.readNBytes(stream.available())
         : stream.readAllBytes();
   }
 
-  /** Bytes whose number gRPC may know without reading them, and which it need not copy. */
+  /**
+   * An encoded message whose length gRPC can query, and which gRPC can write to its buffers without
+   * an intermediate copy.
+   */
   private static final class Encoded extends ByteArrayInputStream
       implements KnownLength, Drainable {
     Encoded(byte[] bytes) {

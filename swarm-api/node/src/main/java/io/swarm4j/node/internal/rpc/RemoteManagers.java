@@ -18,7 +18,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An agent's transport to the leader over gRPC, found through any manager. */
+/**
+ * An agent's gRPC transport to the leader. Each connection goes to one of the {@link
+ * KnownManagers}. A follower closes the connection with a redirect, so that the agent's next
+ * attempt reaches the leader.
+ *
+ * <p>The transport keeps the checksums of the network state that the node has received, so that a
+ * new session needs only the differences. To keep the checksums consistent, it drops network state
+ * that arrives late on an earlier connection.
+ *
+ * <p>{@link #connect} must be called on the agent's loop. Messages are delivered on gRPC's network
+ * threads.
+ */
 public final class RemoteManagers implements Managers {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteManagers.class);
 
@@ -27,17 +38,21 @@ public final class RemoteManagers implements Managers {
   private final Chance chance;
   private final Consumer<FromManager> news;
 
-  /** Of the network state that {@code news} has got; null if no leader can build on that. */
+  /**
+   * The checksums of the network state that has been passed to {@code news}, or null if a leader
+   * cannot resume from that state.
+   */
   private @Nullable StateChecksums checksums;
 
-  /** The connection whose session builds on the checksums. */
+  /** The most recent connection, whose session continues from {@code checksums}. */
   private @Nullable Connection resumed;
 
   /**
-   * Connects through {@code client}.
+   * Creates a transport that connects through {@code client}.
    *
-   * @param chance of the agent's loop, which alone connects
-   * @param news gets what managers say beside the dispatcher, on any thread
+   * @param chance the source of randomness for choosing a manager; it belongs to the agent's loop,
+   *     which makes all connections
+   * @param news receives the session messages that are not addressed to the agent, on any thread
    */
   public RemoteManagers(
       ManagerClient client, KnownManagers known, Chance chance, Consumer<FromManager> news) {
@@ -56,7 +71,10 @@ public final class RemoteManagers implements Managers {
     return connection;
   }
 
-  /** The headers of a call that continues where the earlier ones have ended. */
+  /**
+   * Makes {@code connection} the current connection, and returns the headers that let the leader
+   * resume from the network state of earlier sessions.
+   */
   private synchronized Metadata resume(Connection connection) {
     resumed = connection;
     Metadata headers = new Metadata();
@@ -67,7 +85,8 @@ public final class RemoteManagers implements Managers {
   }
 
   /**
-   * Drops what arrives late on an earlier connection: the current leader does not expect it here.
+   * Updates the checksums and passes a message to {@code news}. A late message from an earlier
+   * connection is dropped, because the current leader does not know that the node has it.
    */
   private synchronized void pass(Connection from, FromManager message) {
     if (from == resumed) {
@@ -76,7 +95,7 @@ public final class RemoteManagers implements Managers {
     }
   }
 
-  /** One session's stream; messages that find it busy wait in line. */
+  /** The gRPC stream of one session. Outgoing messages are queued while the stream is not ready. */
   private final class Connection extends ClientCall.Listener<FromManager> implements Link {
     private final HostPort address;
     private final ManagedChannel channel;
@@ -191,12 +210,16 @@ public final class RemoteManagers implements Managers {
         if (sayLastWords()) {
           channel.shutdown();
         } else {
-          channel.shutdownNow(); // or a busy manager would still do its handshake, for nothing
+          // Abort the connection, or a busy manager would still perform a useless handshake.
+          channel.shutdownNow();
         }
       }
     }
 
-    /** Whether the manager was reached at all. */
+    /**
+     * Sends as many queued messages as the stream accepts, and half-closes the call. Returns
+     * whether any message was ever sent on this connection.
+     */
     private boolean sayLastWords() {
       synchronized (waiting) {
         while (!waiting.isEmpty() && call.isReady()) {

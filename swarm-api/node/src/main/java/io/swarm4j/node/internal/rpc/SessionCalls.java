@@ -24,15 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the session streams of agents and connects them to the leader's dispatcher.
+ * Accepts the gRPC session streams of agents, and connects each stream to the leader's dispatcher
+ * and to the {@link NetworkStatePublisher}. It keeps the open stream of each node, and rejects a
+ * second process that uses the same node identity.
  *
- * <p>A node is heard message by message: the next one is asked for when the manager's loop has
- * dealt with the last.
+ * <p>Messages arrive on gRPC's network threads and are processed on the manager's loop. The next
+ * message of a node is requested only after the loop has processed the previous message. This
+ * limits the throughput of a single node, but keeps a node from flooding the loop.
  */
 public final class SessionCalls implements ServerCallHandler<ToManager, FromManager> {
   private static final Logger LOG = LoggerFactory.getLogger(SessionCalls.class);
 
-  /** Silence after which another process may take over a node's identity, in heartbeats. */
+  /**
+   * The number of heartbeat periods without a message after which another process may take over a
+   * node's identity.
+   */
   private static final double QUIET_BEATS = 1.2;
 
   private final Manager manager;
@@ -44,11 +50,12 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   private final BatchingExecutor heartbeats;
 
   /**
-   * Serves the sessions of {@code manager}.
+   * Creates the session handler of {@code manager}.
    *
-   * @param self the node that the manager is on
-   * @param incarnation tells this process from others with the same identity
-   * @param opened gets each call as it begins, to tell it where managers are and whom to trust
+   * @param self the id of the node that runs the manager
+   * @param incarnation distinguishes this process from other processes with the same node identity
+   * @param opened is called for each new session stream, to send it the manager addresses and the
+   *     trusted roots
    */
   public SessionCalls(
       Manager manager,
@@ -90,9 +97,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   }
 
   /**
-   * Refuses a process with the identity of a node whose own process is alive.
+   * Checks that no other live process uses the identity of {@code node}.
    *
-   * @throws TwinException with what to do
+   * @throws DuplicateNodeException if a process with a different incarnation is still active as
+   *     that node
    */
   void requireOnly(NodeId node, @Nullable String incarnation) {
     String newcomer = orNone(incarnation);
@@ -104,12 +112,12 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
   }
 
-  /** Says something to all nodes that have a session here. */
+  /** Sends a message to every node that has a session with this manager. */
   public void tellAll(FromManager news) {
     open.values().forEach(call -> call.say(news));
   }
 
-  /** Says something to one node, if it has a session here. */
+  /** Sends a message to one node, if the node has a session with this manager. */
   public void tell(NodeId node, FromManager news) {
     Call call = open.get(node);
     if (call != null) {
@@ -117,7 +125,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
   }
 
-  /** Ends all sessions, so that nodes look for another manager. */
+  /** Closes all sessions, so that the nodes connect to another manager. */
   public void closeAll() {
     open.values()
         .forEach(
@@ -126,7 +134,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
                     Status.UNAVAILABLE.withDescription("this manager stops"), new Metadata()));
   }
 
-  /** One session's stream. */
+  /** The server side of one node's session stream. */
   public final class Call extends ServerCall.Listener<ToManager> {
     private final ServerCall<ToManager, FromManager> call;
     private final Outbox<FromManager> outbox;
@@ -137,7 +145,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private final NetworkSubscription subscription;
     private volatile MonotonicTime lastHeard;
 
-    /** Whether the subscription has begun, or never will. Of the manager's loop. */
+    /**
+     * Whether the network state subscription has started, or must no longer start because the call
+     * has ended. This field is accessed only on the manager's loop.
+     */
     private boolean subscribed;
 
     Call(
@@ -159,7 +170,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
               .connect(this::say, () -> outbox.close(Status.UNAVAILABLE, new Metadata()));
     }
 
-    /** Whose session it is. */
+    /** Returns the identity of the node that opened this session. */
     public NodeIdentity node() {
       return node;
     }
@@ -167,7 +178,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private void say(ToNode message) {
       say(new FromManager.Says(message));
       if (message instanceof ToNode.Registered) {
-        subscribe(); // not before: the node would give up on an answer behind a large state
+        // Subscribe only after the registration, because the node would time out if that response
+        // were queued behind a large state.
+        subscribe();
       }
     }
 
@@ -178,7 +191,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       }
     }
 
-    /** Begins to tell a worker what its data plane needs to know. On the manager's loop. */
+    /**
+     * Starts sending the network state to the node, if this manager is the leader. This method must
+     * be called on the manager's loop.
+     */
     private void subscribe() {
       if (!subscribed && manager.isLeading()) {
         subscribed = true;
@@ -187,7 +203,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
 
     /**
-     * Published ports need no runtime. The call may be an old one, which a session has overtaken.
+     * Subscribes a node whose runtime is unavailable and which therefore has no dispatcher session,
+     * because its published ports work without a runtime. An existing subscription is kept, since
+     * this call may be older than the node's current session.
      */
     private void subscribeWithoutSession() {
       if (!networkState.serves(node.node())) {
@@ -195,7 +213,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       }
     }
 
-    /** Whether this one is alive, and of another process than {@code newcomer}. */
+    /**
+     * Returns whether this session belongs to a process other than {@code newcomer} and has sent a
+     * message recently.
+     */
     boolean isTakenBy(String newcomer) {
       Duration beat = manager.store().view().cluster().spec().heartbeatPeriod();
       Duration quiet = Duration.ofMillis((long) (beat.toMillis() * QUIET_BEATS));

@@ -12,15 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checksums of a worker's network state, by which any leader resumes its session: the objects are
- * spread over buckets by id, and only the buckets that differ are sent again.
+ * Checksums of a worker's network state, which let any leader resume the worker's session. The
+ * objects are divided into buckets by id, and only the buckets whose checksums differ are sent
+ * again.
  *
- * <p>The checksum of a bucket is the XOR of its objects' hashes, so adding and removing an object
- * are the same operation. Leaders compute the hashes; a worker only applies what it is sent. Not
- * thread-safe.
+ * <p>The checksum of a bucket is the XOR of the hashes of its objects, so adding and removing an
+ * object are the same operation. Only leaders compute hashes, and a worker applies the hashes that
+ * it is sent. This class is not thread-safe.
  */
 public final class StateChecksums {
-  /** Part of the protocol. */
+  /** The number of buckets. This value is part of the wire protocol and must not change. */
   public static final int BUCKETS = 256;
 
   private static final long BUCKET_BITS = BUCKETS - 1;
@@ -35,7 +36,10 @@ public final class StateChecksums {
     return (int) (hash & BUCKET_BITS);
   }
 
-  /** The hash of an encoded object, with its bucket in the lowest byte. */
+  /**
+   * Returns the hash of an encoded object. The lowest byte of the hash is the number of the
+   * object's bucket.
+   */
   public static long hash(Id id, byte[] encoded) {
     try {
       long digest = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(encoded)).getLong();
@@ -45,12 +49,17 @@ public final class StateChecksums {
     }
   }
 
-  /** Adds or removes the object with a hash. */
+  /**
+   * Adds the object with the given hash to the checksums, or removes it if it was already included.
+   */
   public void toggle(long hash) {
     sums[bucket(hash)] ^= hash & ~BUCKET_BITS;
   }
 
-  /** The fewest hashes that give these checksums. */
+  /**
+   * Returns one hash for each nonzero bucket. Toggling these hashes in empty checksums reproduces
+   * these checksums.
+   */
   public List<Long> hashes() {
     List<Long> hashes = new ArrayList<>();
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
@@ -62,9 +71,10 @@ public final class StateChecksums {
   }
 
   /**
-   * A worker's checksums after a message.
+   * Applies a message to a worker's checksums. Returns null if a leader cannot resume from the
+   * worker's state, which is the case after a message in the older format.
    *
-   * @param before is changed; null, as is the result, if no leader can build on what the worker has
+   * @param before the current checksums, which are modified in place, or null if there are none
    */
   public static @Nullable StateChecksums after(
       @Nullable StateChecksums before, FromManager message) {
@@ -77,7 +87,10 @@ public final class StateChecksums {
     return message instanceof FromManager.Reachable ? null : before;
   }
 
-  /** The buckets in which {@code other} differs; all if it is null. */
+  /**
+   * Returns the buckets whose checksums differ from those of {@code other}. If {@code other} is
+   * null, all buckets differ.
+   */
   public BitSet differences(@Nullable StateChecksums other) {
     BitSet differing = new BitSet(BUCKETS);
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
@@ -92,7 +105,10 @@ public final class StateChecksums {
     return bytes;
   }
 
-  /** Reads {@link #toBytes}; null for anything else. */
+  /**
+   * Parses the output of {@link #toBytes}, or returns null if the input is null or has the wrong
+   * length.
+   */
   public static @Nullable StateChecksums parse(byte @Nullable [] bytes) {
     if (bytes == null || bytes.length != BUCKETS * Long.BYTES) {
       return null;

@@ -16,9 +16,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * The leader's side of forwarded task streams: routes them from followers to the nodes.
+ * The leader's side of forwarded task streams, which routes log, exec and attach streams between
+ * followers and the nodes of the tasks.
  *
- * <p>How much may be under way is bounded by what the ends of each stream grant each other.
+ * <p>The amount of buffered data is bounded by the flow-control credit that the two ends of each
+ * stream grant each other.
  */
 final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
   private static final NodeStreams.Stream OPENING = part -> {};
@@ -37,7 +39,7 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
     return mine;
   }
 
-  /** All streams of one manager. */
+  /** The gRPC call that carries all streams of one follower. */
   private final class Call extends ServerCall.Listener<ToStream> {
     private final ServerCall<ToStream, FromStream> call;
     private final Outbox<FromStream> outbox;
@@ -75,7 +77,8 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
               .dispatcher()
               .streams()
               .open(message.node(), open.request(), open.credit(), part -> say(id, part));
-      streams.replace(id, OPENING, stream); // unless it has ended meanwhile
+      // The entry is gone if the stream has already ended, and must not be added again.
+      streams.replace(id, OPENING, stream);
     }
 
     private void say(long id, FromTask part) {

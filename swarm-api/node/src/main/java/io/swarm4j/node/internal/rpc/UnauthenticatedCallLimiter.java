@@ -15,7 +15,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Limits size, duration and concurrency of unauthenticated calls. */
+/**
+ * Limits the request size, the time to send the request, and the number of concurrent calls for the
+ * methods that need no certificate.
+ */
 final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     implements ServerInterceptor {
   private static final int LARGEST_REQUEST = 64 << 10;
@@ -65,7 +68,9 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     return limited.begin(next, headers);
   }
 
-  /** Counts the bytes of a request while they arrive. */
+  /**
+   * Counts the bytes of a request as they arrive, and rejects the call when they exceed the limit.
+   */
   private static final class Measure extends ServerStreamTracer {
     private long bytes;
     private volatile @Nullable Runnable tooLarge;
@@ -86,7 +91,10 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     }
   }
 
-  /** A call whose request is still to come. */
+  /**
+   * An unauthenticated call that counts against the concurrency limit until its request has
+   * arrived.
+   */
   private final class Unfinished<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Future<?> deadline;
     private boolean arrived;
@@ -129,7 +137,8 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     }
 
     void refuse(Status why) {
-      timer.execute(() -> closeUnlessArrived(why)); // not within the reading of the request
+      // Close the call later, because gRPC may be in the middle of reading the request.
+      timer.execute(() -> closeUnlessArrived(why));
     }
 
     private synchronized void closeUnlessArrived(Status why) {

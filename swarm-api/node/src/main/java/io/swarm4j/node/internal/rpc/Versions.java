@@ -8,23 +8,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The range of node protocol versions that one side speaks; each side names its own when a call
- * begins.
+ * The range of node protocol versions that a node supports. Each side sends its range at the start
+ * of a call.
  *
- * @param oldest at least 1
- * @param newest at least {@code oldest}
+ * @param oldest the oldest supported version, at least 1
+ * @param newest the newest supported version, at least {@code oldest}
  */
 public record Versions(int oldest, int newest) {
-  /** What this build speaks. */
+  /** The versions that this build supports. */
   public static final Versions OWN = new Versions(FeatureLevel.FIRST, FeatureLevel.LATEST);
 
-  /** What those speak who do not say. */
+  /** The versions that are assumed for a peer that has not stated its own. */
   static final Versions FIRST = new Versions(FeatureLevel.FIRST, FeatureLevel.FIRST);
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})-(\\d{1,6})");
   private static final RecordCodec CODEC = RecordCodec.create();
 
-  /** Reads the text form; null if it is none. */
+  /** Parses a range such as {@code 1-4}, or returns null if the text is null or malformed. */
   static @Nullable Versions parse(@Nullable String text) {
     Matcher range = RANGE.matcher(text == null ? "" : text);
     return range.matches()
@@ -37,8 +37,8 @@ public record Versions(int oldest, int newest) {
   }
 
   /**
-   * A message in a form that one who speaks these versions understands; null if there is none, and
-   * it must go without.
+   * Converts a message to a form that a peer with these versions understands. Returns null if there
+   * is no such form, in which case the message must not be sent.
    */
   <T> @Nullable T understood(Class<T> type, T message) {
     try {
