@@ -3,16 +3,28 @@ package io.swarm4j.docker;
 import io.swarm4j.agent.TaskContext;
 import java.util.List;
 
-/** Decides which tasks may have rights beyond those of ordinary containers on a node. */
+/**
+ * Decides whether a node runs a task that requests more privileges than an ordinary container has.
+ * Set a policy with {@link DockerRuntime.Builder#admission}.
+ */
 @FunctionalInterface
 public interface AdmissionPolicy {
 
-  /** What speaks against running a task here; empty admits it. Must not block. */
+  /**
+   * Returns the reasons why the task must not run on this node, or an empty list to admit the task.
+   * This method must not block.
+   */
   List<String> objections(TaskContext task);
 
-  /** Admits capabilities, as Docker does, but neither privileged mode nor host devices. */
+  /**
+   * The default policy. It allows added capabilities, as Docker does, and rejects privileged mode
+   * and host devices.
+   */
   AdmissionPolicy STANDARD = new StandardAdmission();
 
-  /** Admits everything: any user who may create services has all rights on the node. */
+  /**
+   * A policy that admits every task. With this policy, any user who may create services can gain
+   * full control of the node.
+   */
   AdmissionPolicy ALL = task -> List.of();
 }

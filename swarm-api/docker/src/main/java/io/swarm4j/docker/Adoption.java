@@ -18,9 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through what previous incarnations of a runtime have left on its engine: what runs, or has
- * ended by itself, is taken over, all else of theirs removed. Can be repeated until it comes to its
- * end; for one thread at a time.
+ * Recovers the containers that a previous run of the node left on the container engine. Containers
+ * that are running, paused or have exited are adopted, and the node's other containers are removed.
+ *
+ * <p>If the engine fails partway through, {@link #carryOut} can be called again and continues with
+ * the remaining containers. Only one thread may use an instance at a time.
  */
 final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
@@ -35,7 +37,10 @@ final class Adoption {
     this.runtime = runtime;
   }
 
-  /** Asks the engine, and does what is left to do. Blocks. */
+  /**
+   * Lists the node's containers on the engine, and adopts or starts removing each container that
+   * has not been handled yet. This method blocks.
+   */
   Adoption carryOut() {
     Set<TaskId> kept = new HashSet<>(runtime.tasks());
     for (Container found : runtime.onEngine().all()) {
@@ -69,7 +74,10 @@ final class Adoption {
     return found.getMounts().stream().map(each -> String.valueOf(each.getSource())).toList();
   }
 
-  /** Comes after the removals: a network stays while a container is on it. */
+  /**
+   * Deletes the files and networks that belong to no known task. This must run after the container
+   * removals, because the engine cannot remove a network that still has a container.
+   */
   private boolean cleanUp() {
     runtime.cleanup().keepOnly(runtime.tasks());
     return true;
@@ -79,7 +87,10 @@ final class Adoption {
     guests.computeIfAbsent(task, first -> runtime.guest(task, addedTo)).poll();
   }
 
-  /** What was taken over, once the removal of all else has been tried. */
+  /**
+   * Returns a stage that completes with the adopted containers, once the removal of every other
+   * container has been attempted at least once.
+   */
   CompletionStage<List<io.swarm4j.agent.Container>> result() {
     CompletableFuture<?>[] all =
         removals.values().stream()

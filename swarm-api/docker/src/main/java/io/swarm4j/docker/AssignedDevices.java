@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Hands the generic resources of a task over to its container, where their names say which devices
- * they are: a device file, a name of the Container Device Interface, or a GPU of NVIDIA.
+ * Passes the devices that were assigned to a task as generic resources to its container. A resource
+ * is recognized by its value, which may be a device file, a Container Device Interface (CDI) name
+ * or an NVIDIA GPU id.
  */
 final class AssignedDevices {
   private static final Pattern DEVICE_FILE = Pattern.compile("/dev/[^:]+");
@@ -20,7 +21,10 @@ final class AssignedDevices {
 
   private AssignedDevices() {}
 
-  /** Adds devices to those that the config has already, as the docker CLI asks for them. */
+  /**
+   * Adds the assigned devices to the container's host config, in the form that the docker CLI uses.
+   * Device files that are already in the config are kept.
+   */
   static void addTo(HostConfig config, List<GenericResource> assigned) {
     List<Device> files = new ArrayList<>();
     List<String> cdi = new ArrayList<>();

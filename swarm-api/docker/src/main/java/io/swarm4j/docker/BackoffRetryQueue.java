@@ -20,9 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A queue of idempotent container calls that are retried with exponential backoff while their
- * engine fails. A call that waits holds no thread, and only so many are under way at a time,
- * however many containers an engine that hangs has. Thread-safe; nothing blocks.
+ * A queue of idempotent calls to the container engine, which are retried with exponential backoff
+ * while the engine fails.
+ *
+ * <p>A waiting call does not occupy a thread, and the number of concurrent calls is limited. A hung
+ * engine therefore ties up only a bounded number of threads, however many containers it has. This
+ * class is thread-safe, and its methods do not block.
  */
 final class BackoffRetryQueue {
   private static final Logger LOG = LoggerFactory.getLogger(BackoffRetryQueue.class);
@@ -30,7 +33,7 @@ final class BackoffRetryQueue {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
   private static final double JITTER = 0.2;
 
-  /** Failures in a row from which on the log tells. */
+  /** The number of consecutive failures of a call at which a warning is logged. */
   private static final int NOTABLE = 4;
 
   private final int most;
@@ -44,13 +47,14 @@ final class BackoffRetryQueue {
   private int underWay;
 
   /**
-   * Without any call yet.
+   * Creates an empty queue.
    *
-   * @param most how many may be under way at a time
-   * @param prompt how long a call may take before it is told as a trouble
-   * @param work runs what blocks
-   * @param chance for use on {@code loop} only
-   * @param inReach whether the engine is of any use now; {@link #tryNow} tells when it is again
+   * @param most the maximum number of concurrent calls
+   * @param prompt how long a call may be pending before {@link #trouble} reports it
+   * @param work the executor that runs the blocking calls
+   * @param chance the source of jitter, which is used only on {@code loop}
+   * @param inReach returns whether the engine is reachable. Calls are held back while it returns
+   *     false, and the owner must call {@link #tryNow} when the engine is back
    */
   BackoffRetryQueue(
       int most, Duration prompt, Executor work, Loop loop, Chance chance, BooleanSupplier inReach) {
@@ -62,17 +66,21 @@ final class BackoffRetryQueue {
     this.inReach = inReach;
   }
 
-  /** The answer of a call that is repeated when the engine gave none. */
+  /**
+   * Queues a call and returns its result. The call is retried only if the engine was unreachable or
+   * did not answer.
+   */
   <T> CompletionStage<T> get(String what, Supplier<T> call) {
     return begin(new Call<>(what, call, EngineFailures::isOutage, () -> true));
   }
 
   /**
-   * The answer of a call that has to succeed in the end: it is repeated, too, when the engine says
-   * that it failed itself.
+   * Queues a call that must eventually succeed, and returns its result. The call is retried if the
+   * engine did not answer, and also if the engine reported an internal error.
    *
-   * @param what in words, such as {@code SIGTERM to web.1}
-   * @param wanted asked before each repetition; completes with the last failure if it is not
+   * @param what a description of the call for messages, such as {@code SIGTERM to web.1}
+   * @param wanted checked after each failure. If it returns false, the result fails with that
+   *     failure instead of being retried
    */
   <T> CompletionStage<T> insist(String what, Supplier<T> call, BooleanSupplier wanted) {
     return begin(new Call<>(what, call, EngineFailures::mayPass, wanted));
@@ -84,12 +92,15 @@ final class BackoffRetryQueue {
     return call.answer;
   }
 
-  /** The engine is reachable again: the calls that were held back continue. */
+  /** Resumes the calls that were held back while the engine was unreachable. */
   void tryNow() {
     loop.execute(this::pump);
   }
 
-  /** What the engine has not answered for long, the oldest by name; empty if all is well. */
+  /**
+   * Returns a message for the node's status that names the oldest overdue call and counts the other
+   * overdue calls. Returns an empty string if no call is overdue.
+   */
   String trouble() {
     Instant notable = loop.now().minus(prompt);
     List<Call<?>> old =
@@ -129,7 +140,10 @@ final class BackoffRetryQueue {
     }
   }
 
-  /** One call, however often it is made; what it waits for is told from any thread. */
+  /**
+   * One queued call, together with its retry state. Any thread may read its description and its
+   * latest error.
+   */
   private final class Call<T> implements Runnable {
     private final String what;
     private final Supplier<T> call;

@@ -14,11 +14,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A runtime with something that ends after it.
+ * A runtime that delegates to another runtime, and releases further resources after that runtime
+ * has been closed.
  *
- * @param runtime the runtime
- * @param completion adds to what the runtime says of its node
- * @param afterwards what ends when the runtime has ended
+ * @param runtime the runtime to delegate to
+ * @param completion adds information to the node description that the delegate returns
+ * @param afterwards runs after the delegate has been closed, even if closing it fails
  */
 record ClosingRuntime(
     Runtime runtime, UnaryOperator<NodeDescription> completion, Runnable afterwards)

@@ -21,17 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells why containers have ended or did not start. Blocks.
+ * Determines why a container exited or failed to start. The methods block, because they may query
+ * the engine.
  *
- * <p>An image of another platform is run all the same, since the machine may emulate it. Only if
- * the kernel refused the program, in words that the container's log has, is the platform the
- * reason; an exit code alone may be the program's own.
+ * <p>An image that was built for another platform is still started, because the machine may be able
+ * to emulate that platform. The platform is reported as the reason only if the engine's error or
+ * the container's log shows that the kernel rejected the executable. The exit code is not enough
+ * evidence, because the program itself may have returned it.
  */
 final class ContainerEnds {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerEnds.class);
   private static final String REFUSED_BY_KERNEL = "exec format error";
 
-  /** A program that ran longer was not refused, and what it wrote is about others. */
+  /**
+   * The maximum run time of a container whose executable the kernel rejected. If a container ran
+   * longer, an "exec format error" in its log must refer to some other program.
+   */
   private static final Duration AT_ONCE = Duration.ofSeconds(30);
 
   private final EngineContainers containers;
@@ -45,9 +50,10 @@ final class ContainerEnds {
   }
 
   /**
-   * How a container has ended.
+   * Returns the exit code of an exited container, and the reason why it exited.
    *
-   * @param image of which it was made, if that is known already
+   * @param image the container's image, or null to look the image up on the engine when it is
+   *     needed
    */
   Exit of(InspectContainerResponse found, @Nullable InspectImageResponse image) {
     ContainerState state = found.getState();
@@ -67,7 +73,10 @@ final class ContainerEnds {
         : new Exit(code, false, message);
   }
 
-  /** Why a container was not started, if the engine refused to. */
+  /**
+   * Converts the engine's error from starting a container into a task failure. The failure names
+   * both platforms if the kernel rejected an executable that was built for another platform.
+   */
   TaskFailure startFailed(RuntimeException failure, @Nullable InspectImageResponse image) {
     String text = EngineFailures.text(failure);
     if (failure instanceof TaskFailure || !isRefusal(text)) {
@@ -110,7 +119,10 @@ final class ContainerEnds {
     }
   }
 
-  /** Of a container that a previous incarnation has made. */
+  /**
+   * Looks up the image of a container that was adopted from a previous run of the node. Returns
+   * null if the image cannot be inspected.
+   */
   private @Nullable InspectImageResponse imageOf(InspectContainerResponse found) {
     try {
       return images.find(found.getImageId()).orElse(null);
@@ -120,7 +132,10 @@ final class ContainerEnds {
     }
   }
 
-  /** Empty where the log is kept elsewhere, or the engine does not give it. */
+  /**
+   * Returns the last lines of the container's log. Returns an empty string if the engine cannot
+   * read the log, for example because the log driver stores it elsewhere.
+   */
   private String lastWords(String container) {
     try {
       return containers.lastWords(container);

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The labels of containers: those by which their runtime finds them again, and those of the
- * reference, by which tools tell what a container belongs to.
+ * Builds and reads the labels of task containers. The runtime uses the {@code io.swarm4j.*} labels
+ * to find its containers after a restart. Other tools use Docker's {@code com.docker.swarm.*}
+ * labels to identify a container's service and task.
  */
 final class ContainerLabels {
   static final String OWNER = "io.swarm4j.owner";
@@ -22,7 +23,10 @@ final class ContainerLabels {
   static final String SCOPE_ID = "io.swarm4j.scope.id";
   static final String TASK = "io.swarm4j.task";
 
-  /** Versions of secrets and configs, such as {@code secret:key@1,config:settings@2}. */
+  /**
+   * The label that lists the versions of the container's secrets and configs, such as {@code
+   * secret:key@1,config:settings@2}.
+   */
   private static final String PAYLOADS = "io.swarm4j.payloads";
 
   private static final Pattern PAYLOAD = Pattern.compile("(secret|config):([^,]+)@(\\d{1,9})");
@@ -30,12 +34,15 @@ final class ContainerLabels {
 
   private ContainerLabels() {}
 
-  /** Labels that all containers of a runtime have, and no others. */
+  /** Returns the labels that select all containers of the given owner. */
   static Map<String, String> of(String owner) {
     return Map.of(OWNER, owner);
   }
 
-  /** The labels of a task's container: the spec's own, which cannot replace those of the swarm. */
+  /**
+   * Returns the labels for a task's container. They include the labels from the task's spec, which
+   * cannot override the labels that the swarm sets.
+   */
   static Map<String, String> of(String owner, TaskContext context) {
     Map<String, String> labels = new LinkedHashMap<>(context.service().task().container().labels());
     labels.put(OWNER, owner);
@@ -55,7 +62,10 @@ final class ContainerLabels {
     return labels;
   }
 
-  /** Those that containers and volumes have for their scope; none for the default scope. */
+  /**
+   * Returns the labels that record the task's scope on its containers and volumes. The map is empty
+   * for the default scope.
+   */
   static Map<String, String> ofScope(TaskContext context) {
     return context.scope() == null
         ? Map.of()
@@ -68,7 +78,10 @@ final class ContainerLabels {
         .collect(Collectors.joining(","));
   }
 
-  /** The secrets and configs that a container was made with, as far as its labels tell. */
+  /**
+   * Returns the versions of the secrets and configs with which a container was created, as recorded
+   * in its labels.
+   */
   static List<PayloadVersion> payloads(Map<String, String> labels) {
     return PAYLOAD
         .matcher(labels.getOrDefault(PAYLOADS, ""))
@@ -80,7 +93,10 @@ final class ContainerLabels {
         .toList();
   }
 
-  /** The task that a container of {@code owner} runs; empty for containers of others. */
+  /**
+   * Returns the task id from a container's labels. The result is empty if the container does not
+   * belong to {@code owner} or has no valid task label.
+   */
   static Optional<TaskId> task(String owner, Map<String, String> labels) {
     if (!owner.equals(labels.get(OWNER))) {
       return Optional.empty();

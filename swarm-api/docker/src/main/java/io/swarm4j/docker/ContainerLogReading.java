@@ -14,18 +14,22 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One reading of a container's log.
+ * Reads a container's log from the engine and delivers the lines to a {@link LogSink}.
  *
- * <p>The engine counts the lines of both streams for {@code tail} and knows {@code since} in whole
- * seconds only. Where that is not what was asked for, what is there is read first and its last
- * matching lines are kept; a follower then continues after the last line that was seen. So it does
- * when the engine ends the stream, in whichever way, while the container runs.
+ * <p>The engine applies {@code tail} to stdout and stderr together, and supports {@code since} only
+ * in whole seconds. If {@code tail} is combined with a single stream or with {@code since}, this
+ * class therefore reads the whole log first and keeps the last matching lines. In follow mode it
+ * then continues after the last line that it has seen. It also reconnects and continues in that way
+ * if the engine ends the stream while the container is still running.
  */
 final class ContainerLogReading implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
-  /** What the engine sends of one piece of a line comes at once. */
+  /**
+   * How long to wait for more bytes before the last piece of a long line is treated as complete.
+   * The engine sends each piece without a pause.
+   */
   private static final Duration SILENCE = Duration.ofMillis(200);
 
   private final DockerRuntime runtime;
@@ -33,7 +37,10 @@ final class ContainerLogReading implements AutoCloseable {
   private final LogOptions options;
   private final LogSink sink;
 
-  /** Whether the last lines have to be found here. */
+  /**
+   * Whether this class must select the last lines itself, because the engine's {@code tail} would
+   * return the wrong lines.
+   */
   private final boolean exact;
 
   private LogPosition position = new LogPosition();
@@ -43,12 +50,15 @@ final class ContainerLogReading implements AutoCloseable {
   private Timer next = Timer.NONE;
   private volatile boolean closed;
 
-  /** Whose log it is. */
+  /** The container whose log is read. */
   interface Source {
-    /** The engine's id of the container. */
+    /** Returns the container's id on the engine. */
     String id();
 
-    /** Whether it may write more; fails if there is no such container any more. */
+    /**
+     * Checks whether the container is still running and may write more output. The stage fails if
+     * the container no longer exists.
+     */
     CompletionStage<Boolean> runs();
   }
 
@@ -61,7 +71,7 @@ final class ContainerLogReading implements AutoCloseable {
         options.tail() >= 0 && !(options.stdout() && options.stderr() && options.since() == null);
   }
 
-  /** Begins; lines come on threads that may block. */
+  /** Starts reading the log. Lines are delivered on threads that may block. */
   void start() {
     position = new LogPosition();
     if (exact && !tailRead) {
@@ -76,7 +86,7 @@ final class ContainerLogReading implements AutoCloseable {
     }
   }
 
-  /** Follows from where it was. */
+  /** Reopens the log stream and continues after the last line that was read. */
   private void goOn() {
     Optional<Instant> from = exact && !tailRead ? Optional.empty() : position.rewind();
     if (from.isEmpty()) {
@@ -119,7 +129,10 @@ final class ContainerLogReading implements AutoCloseable {
     }
   }
 
-  /** Without a lock: the stream asks while it has its own, which {@link #close} needs. */
+  /**
+   * Returns whether this reading is closed. This method must not take a lock, because the stream
+   * calls it while holding its own lock, which {@link #close} needs.
+   */
   private boolean isClosed() {
     return closed;
   }
@@ -145,7 +158,10 @@ final class ContainerLogReading implements AutoCloseable {
     sink.line(line.at(), line.stream(), line.bytes());
   }
 
-  /** What a follower does when a stream is at its end: continues, or else runs {@code atEnd}. */
+  /**
+   * Handles the end of the engine's stream in follow mode. Reconnects after a pause if the engine
+   * is unreachable or the container is still running, and otherwise runs {@code atEnd}.
+   */
   private void after(@Nullable Throwable cause, Runnable atEnd) {
     if (runtime.isReleased()) {
       atEnd.run();
@@ -163,11 +179,14 @@ final class ContainerLogReading implements AutoCloseable {
                 }
               });
     } else {
-      atEnd.run(); // the container is gone, or its log cannot be read
+      atEnd.run(); // The container was removed, or its log cannot be read.
     }
   }
 
-  /** Hands on all that comes, but what was handed on before. */
+  /**
+   * A log stream that delivers every matching line, except for lines that were delivered before a
+   * reconnect.
+   */
   private final class All extends LogFrames {
     private Timer silence = Timer.NONE;
 
@@ -208,7 +227,10 @@ final class ContainerLogReading implements AutoCloseable {
     }
   }
 
-  /** Keeps the last lines of what is there, hands them on, and continues after them. */
+  /**
+   * A log stream that reads the existing log and delivers only its last {@code tail} matching
+   * lines. In follow mode, reading then continues after those lines.
+   */
   private final class LastLines extends LogFrames {
     private final Deque<Line> last = new ArrayDeque<>();
 

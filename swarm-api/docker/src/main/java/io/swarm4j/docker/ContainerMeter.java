@@ -16,13 +16,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Measures one running container. The kernel's files are much cheaper to read than the engine's
- * statistics, which serve where the engine is on another machine. Blocks.
+ * Measures the resource usage of one running container. The methods block.
  *
- * @param root the root of the file system
- * @param id the engine's id of the container
- * @param pid of its first process, on the engine's machine
- * @param countsConnections whether it has a network stack of its own whose connections count
+ * <p>The meter prefers the kernel's cgroup files, which are much cheaper to read than the engine's
+ * statistics. It falls back to the engine if the files are not visible, as when the engine is on
+ * another machine.
+ *
+ * @param root the root of the file system that contains {@code proc} and {@code sys}
+ * @param id the container's id on the engine
+ * @param pid the id of the container's main process on the engine's machine
+ * @param countsConnections whether to count the TCP connections in the container's own network
+ *     namespace
  */
 record ContainerMeter(Path root, String id, long pid, boolean countsConnections) {
   private static final String UNIFIED = "";
@@ -34,7 +38,10 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
     return local.isPresent() ? local.get() : fromEngine(engine);
   }
 
-  /** Empty if the container's control groups are not to be seen from here. */
+  /**
+   * Reads the usage from the container's cgroup files. The result is empty if this process cannot
+   * see the files, or the container has exited.
+   */
   Optional<Usage> fromFiles() {
     try {
       Map<String, Path> groups = groups();
@@ -48,14 +55,18 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
     }
   }
 
-  /** By controller; the id in the path shows that the process is the container's. */
+  /**
+   * Returns the container's cgroup directories by controller name. Only paths that contain the
+   * container's id are used, because the id proves that the process belongs to this container.
+   */
   private Map<String, Path> groups() throws IOException {
     Map<String, Path> groups = new HashMap<>();
     for (String membership : lines(proc("cgroup"))) {
       String[] parts = membership.split(":", 3);
       int at = parts[2].indexOf(id);
       if (at >= 0) {
-        int end = parts[2].indexOf('/', at); // the container may have groups of its own below
+        // Cut the path after the container's own cgroup, which may have child groups.
+        int end = parts[2].indexOf('/', at);
         String path = parts[2].substring(1, end < 0 ? parts[2].length() : end);
         for (String controller : parts[1].split(",", -1)) {
           groups.put(controller, root.resolve("sys/fs/cgroup").resolve(controller).resolve(path));
@@ -83,7 +94,10 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
         number(groups, UNIFIED, "pids.current", ""));
   }
 
-  /** As {@code docker stats} shows it: without cached files that can be dropped. */
+  /**
+   * Returns the memory in use as {@code docker stats} computes it, which excludes the page cache
+   * that the kernel can reclaim.
+   */
   private static long inUse(long bytes, long inactiveFiles) {
     return inactiveFiles < bytes ? bytes - inactiveFiles : bytes;
   }
@@ -99,7 +113,10 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
     throw new IOException("no " + key + "in " + file);
   }
 
-  /** Asks the engine, without the second for which it would wait to compute a rate. */
+  /**
+   * Requests the usage from the engine. The request uses {@code one-shot}, because the engine would
+   * otherwise wait one second to compute a CPU rate.
+   */
   Usage fromEngine(EngineConnection engine) throws IOException {
     EngineConnection.Answer answer =
         engine.get("/containers/" + id + "/stats?stream=false&one-shot=true", Map.of());
@@ -128,12 +145,13 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
             .toList();
     List<String> names = tcp.get(0);
     long accepted = Long.parseLong(tcp.get(1).get(names.indexOf("PassiveOpens")));
-    boolean any = !tcp.get(1).get(names.indexOf("CurrEstab")).equals("0"); // the tables are slow
+    // The socket tables are slow to read, so they are skipped if no connection is established.
+    boolean any = !tcp.get(1).get(names.indexOf("CurrEstab")).equals("0");
     return new Usage(
         used.cpuNanos(), used.memoryBytes(), used.processes(), any ? inbound() : 0, accepted);
   }
 
-  /** The open connections at ports on which the container listens. */
+  /** Counts the open TCP connections to ports on which the container listens. */
   private long inbound() throws IOException {
     Set<String> listening = new HashSet<>();
     List<String> open = new ArrayList<>();

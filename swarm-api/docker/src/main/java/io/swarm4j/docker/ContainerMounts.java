@@ -20,13 +20,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Mounts in the engine's terms. A missing source of a bind is the engine's to refuse. */
+/**
+ * Converts a task's mounts to the Engine API's format. This class does not check that the source of
+ * a bind mount exists, because the engine does that.
+ */
 final class ContainerMounts {
   private ContainerMounts() {}
 
   /**
-   * The mounts of a task. An engine has one list of volumes for all scopes, so those of a named
-   * scope are {@code <scope>_<scope id>_<name>} there.
+   * Returns the mounts of a task. All scopes share the engine's list of volumes, so a volume of a
+   * named scope is renamed to {@code <scope>_<scope id>_<name>}.
    */
   static List<Mount> of(TaskContext task) {
     List<Mount> mounts = task.service().task().container().mounts();
@@ -48,7 +51,10 @@ final class ContainerMounts {
         : labelled.withSource(task.task().scope() + "_" + task.scope() + "_" + name);
   }
 
-  /** Fails a task that would see or be allowed too much, because its engine ignores an option. */
+  /**
+   * Fails the task if a mount uses an option that the engine is too old to support. The engine
+   * would silently ignore the option, and the task could get more access than its spec allows.
+   */
   static void requireKnown(List<Mount> mounts, EngineConnection engine) {
     for (Mount mount : mounts) {
       if (mount.options().contains("ReadOnlyForceRecursive") && !engine.speaks(1, 44)) {
@@ -75,7 +81,10 @@ final class ContainerMounts {
             release));
   }
 
-  /** The spec's mounts, then the files. */
+  /**
+   * Returns the container's mounts in the Engine API's format. The mounts of the spec come first,
+   * followed by a bind mount for each of the given files.
+   */
   static List<com.github.dockerjava.api.model.Mount> of(
       List<Mount> mounts, Map<String, Path> files, Predicate<String> writable) {
     List<com.github.dockerjava.api.model.Mount> all = new ArrayList<>();
@@ -165,8 +174,8 @@ final class ContainerMounts {
         .withVolumeOptions(options);
   }
 
-  /** Sets a field that the library does not know. */
-  @SuppressWarnings("deprecation") // it has no other way
+  /** Sets a JSON field for which docker-java has no setter. */
+  @SuppressWarnings("deprecation") // docker-java offers no other way.
   private static void add(DockerObject options, String field, Object value) {
     DockerObjectAccessor.overrideRawValue(options, field, value);
   }

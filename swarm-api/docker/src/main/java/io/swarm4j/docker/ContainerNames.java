@@ -3,8 +3,8 @@ package io.swarm4j.docker;
 import io.swarm4j.agent.TaskContext;
 
 /**
- * Names of containers, {@code <service>.<slot or node>.<task id>} as in Docker. In a named scope
- * they begin with {@code <scope>_}.
+ * Builds the names of task containers. As in Docker, a name has the form {@code <service>.<slot or
+ * node>.<task id>}. In a named scope, it has the prefix {@code <scope>_}.
  */
 final class ContainerNames {
   private ContainerNames() {}
@@ -19,7 +19,7 @@ final class ContainerNames {
         + context.task().id();
   }
 
-  /** A name as the engine tells it, without the slash before it. */
+  /** Removes the leading slash from a container name that the engine has returned. */
   static String shown(String told) {
     return told.startsWith("/") ? told.substring(1) : told;
   }

@@ -12,57 +12,71 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How containers come onto networks; a data plane has its own, {@link #bridge()} needs none.
+ * Connects the containers of a {@link DockerRuntime} to networks. The default is {@link #bridge()},
+ * which uses the engine's default bridge. A data plane with overlay networks provides its own
+ * implementation.
  *
- * <p>All methods are called on threads that may block, for one task in the order in which they
- * stand here; {@link #attach} and {@link #detach} may be called again after a crash.
+ * <p>All methods are called on threads that may block. For each task, they are called in the order
+ * in which they are declared here. {@link #attach} and {@link #detach} may be called again for the
+ * same task after a crash.
  */
 public interface ContainerNetworking {
 
   /**
-   * Makes what the task's container is to be attached to, before the container is created.
+   * Sets up the networks of a task before its container is created, and returns the network
+   * settings for the container.
    *
-   * @throws io.swarm4j.agent.TaskFailure if that cannot be had
+   * @throws io.swarm4j.agent.TaskFailure if the networks cannot be set up
    */
   Attachments attach(TaskContext task);
 
   /**
-   * In place of {@link #attach} for a task on a network that every engine has.
+   * Returns the network settings for a task that uses one of the engine's predefined networks. This
+   * method is called instead of {@link #attach} for such a task. By default, the container joins
+   * the network without further settings.
    *
-   * @param network such as {@code host} or {@code bridge}
+   * @param network the name of the predefined network, such as {@code host} or {@code bridge}
    */
   default Attachments attachLocally(TaskContext task, String network) {
     return Attachments.on(network);
   }
 
   /**
-   * The container has started and has its network namespace.
+   * Called after the task's container has started, when its network namespace exists. The default
+   * implementation does nothing.
    *
-   * @param pid its first process, whose {@code /proc/<pid>/ns/net} leads to the namespace
+   * @param pid the id of the container's main process, whose namespace is {@code
+   *     /proc/<pid>/ns/net}
    */
   default void started(TaskContext task, long pid) {}
 
   /**
-   * A container of a previous incarnation is taken over. Does not wait for what follows from that.
+   * Called when the runtime adopts a container from a previous run of the node. The method must not
+   * wait for any network changes that it starts. The default implementation does nothing.
    *
-   * @param pid its first process; 0 if it has ended
-   * @param networks names of the engine's networks that it is on
+   * @param pid the id of the container's main process, or 0 if the container has exited
+   * @param networks the names of the engine's networks to which the container is connected
    */
   default void adopted(TaskId task, long pid, Set<String> networks) {}
 
-  /** The container is gone. */
+  /**
+   * Releases the network resources of a task after its container has been removed. The default
+   * implementation does nothing.
+   */
   default void detach(TaskId task) {}
 
   /**
-   * What a container is created with.
+   * The network settings with which a container is created.
    *
-   * @param mode network mode such as {@code bridge}, {@code host}, or a network's name
-   * @param endpoints the networks of the engine, the first of which is {@code mode}; empty for a
-   *     mode that is no network of its own
-   * @param nameservers in place of the engine's; empty keeps them. Those of the spec go first if
-   *     there are no endpoints, else last
-   * @param hosts extra lines {@code name -> address}
-   * @param ports ports that the engine itself publishes on the host
+   * @param mode the network mode, such as {@code bridge}, {@code host} or the name of a network
+   * @param endpoints the container's endpoints on the engine's networks. The first endpoint is on
+   *     the network named by {@code mode}. The list is empty for a predefined mode such as {@code
+   *     host}
+   * @param nameservers the DNS servers that replace the engine's, or an empty list to keep the
+   *     engine's. Servers from the task's spec are placed before these servers if there are no
+   *     endpoints, and after them otherwise
+   * @param hosts additional entries for the container's hosts file, as a map from name to address
+   * @param ports the ports that the engine itself publishes on the host
    */
   record Attachments(
       String mode,
@@ -77,19 +91,22 @@ public interface ContainerNetworking {
       ports = List.copyOf(ports);
     }
 
-    /** One of the networks that every engine has, as it is. */
+    /**
+     * Returns the settings for one of the engine's predefined networks, without name servers, hosts
+     * or ports.
+     */
     static Attachments on(String mode) {
       return new Attachments(mode, List.of(), List.of(), Map.of(), List.of());
     }
   }
 
   /**
-   * A container's place on a network of the engine.
+   * A container's connection to one of the engine's networks.
    *
-   * @param address its IPv4 address
-   * @param ipv6 its IPv6 address; null if it has none
-   * @param linkAddress its link-layer address, such as {@code 02:42:0a:00:00:05}; null leaves that
-   *     to the engine
+   * @param address the container's IPv4 address
+   * @param ipv6 the container's IPv6 address, or null if it has none
+   * @param linkAddress the container's MAC address, such as {@code 02:42:0a:00:00:05}, or null to
+   *     let the engine choose it
    */
   record NetworkEndpoint(
       String network,
@@ -98,15 +115,16 @@ public interface ContainerNetworking {
       List<String> aliases,
       @Nullable String linkAddress) {
 
-    /** With a link-layer address that the engine chooses. */
+    /** Creates an endpoint whose MAC address is chosen by the engine. */
     public NetworkEndpoint(String network, Ip address, @Nullable Ip ipv6, List<String> aliases) {
       this(network, address, ipv6, aliases, null);
     }
   }
 
   /**
-   * The engine's default bridge for all, where others reach them by the bridge's addresses; names
-   * of the swarm are asked of its name servers.
+   * Returns an implementation that connects every container to the engine's default bridge.
+   * Containers are reached at their bridge addresses, and resolve service names through the swarm's
+   * DNS servers.
    */
   static ContainerNetworking bridge() {
     return task -> onBridge(task, List.of());
@@ -118,7 +136,10 @@ public interface ContainerNetworking {
     return new Attachments("bridge", List.of(), servers, Map.of(), ports);
   }
 
-  /** The default bridge, with ports in host mode published by the engine. */
+  /**
+   * Returns an implementation that works like {@link #bridge()}, and also lets the engine publish
+   * the ports whose publish mode is {@code host}.
+   */
   static ContainerNetworking bridgeWithHostPorts() {
     return task ->
         onBridge(

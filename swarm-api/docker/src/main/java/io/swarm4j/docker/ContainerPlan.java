@@ -28,11 +28,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A task's spec in the engine's terms.
+ * Translates a task's spec into the engine's request to create a container.
  *
- * @param owner whose container it is
- * @param logDriver where the output goes if the spec does not say
- * @param files what is mounted read-only, by its path inside the task
+ * @param owner the name of the node that owns the container
+ * @param logDriver the log driver to use if the spec does not configure one
+ * @param files the host files to mount, keyed by their path in the container. Secrets and configs
+ *     are mounted read-only
  */
 record ContainerPlan(
     String owner,
@@ -46,7 +47,10 @@ record ContainerPlan(
     return context.service().task().container();
   }
 
-  /** Fills in all that the engine is to know but the places on networks. */
+  /**
+   * Copies the task's settings into the create command. The network endpoints are not included, and
+   * the caller must add them.
+   */
   CreateContainerCmd applyTo(CreateContainerCmd command) {
     ContainerSpec spec = spec();
     command
@@ -58,7 +62,7 @@ record ContainerPlan(
         .withStopTimeout((int) Math.min(Integer.MAX_VALUE, spec.effectiveStopGrace().toSeconds()))
         .withExposedPorts(exposedPorts())
         .withHostConfig(hostConfig());
-    // On the network of its machine, a container has that one's name.
+    // On the host network, a container keeps the host's name unless the spec sets a hostname.
     if (spec.hostname() != null || !networks.mode().equals("host")) {
       command.withHostName(ContainerHostName.of(context.hostname(), spec.hostname() != null));
     }
@@ -84,13 +88,18 @@ record ContainerPlan(
     if (!networks.endpoints().isEmpty()) {
       NetworkEndpoint first = networks.endpoints().get(0);
       if (first.linkAddress() != null) {
-        command.withMacAddress(first.linkAddress()); // where older engines look for it
+        // Older engines read the MAC address from this field instead of the endpoint.
+        command.withMacAddress(first.linkAddress());
       }
     }
     return command;
   }
 
-  /** Programs may edit their {@code resolv.conf}, as they may the engine's. */
+  /**
+   * Returns whether a mounted file is writable in the container. Secrets and configs never are. The
+   * generated {@code resolv.conf} is writable, like the file that the engine would create, unless
+   * the root file system is read-only.
+   */
   private boolean isWritable(String file) {
     return !spec().readOnly() && context.files().stream().noneMatch(own -> own.path().equals(file));
   }
@@ -154,7 +163,8 @@ record ContainerPlan(
       nameservers.addAll(dns.nameservers());
       config.withDnsSearch(dns.search().toArray(String[]::new)).withDnsOptions(dns.options());
     }
-    // On an overlay the swarm's server knows who asks, and leaves other names to the task's own.
+    // On an overlay network, the swarm's DNS server comes first. It can identify the task, and
+    // refuses queries for external names so that they go to the task's own servers.
     nameservers.addAll(
         networks.endpoints().isEmpty() ? nameservers.size() : 0, networks.nameservers());
     if (!nameservers.isEmpty()) {
@@ -174,7 +184,8 @@ record ContainerPlan(
     if (wanted.swapBytes() != null) {
       config.withMemorySwap(wanted.memoryAndSwapBytes());
     } else if (context.scope() != null && limits.memoryBytes() > 0) {
-      config.withMemorySwap(limits.memoryBytes()); // no quota counts swap
+      // This disables swap, which a scope's quota would not count.
+      config.withMemorySwap(limits.memoryBytes());
     }
     if (wanted.memorySwappiness() != null) {
       config.withMemorySwappiness(wanted.memorySwappiness().longValue());
@@ -206,11 +217,15 @@ record ContainerPlan(
     return bindings;
   }
 
-  /** With raw sockets, the task of a scope could send under the addresses of others. */
+  /**
+   * Returns the capabilities to drop. A task in a named scope also loses {@code NET_RAW}, because
+   * raw sockets would let it spoof the addresses of other tasks.
+   */
   private List<String> dropped() {
     List<String> names = new ArrayList<>(spec().privileges().capabilitiesDrop());
     if (context.scope() != null) {
-      names.add("NET_RAW"); // an engine keeps what a spec adds
+      // The engine still grants the capability if the spec adds it explicitly.
+      names.add("NET_RAW");
     }
     return names;
   }
@@ -232,7 +247,8 @@ record ContainerPlan(
   private LogConfig logConfig() {
     LogDriver wanted = context.service().task().logDriver();
     boolean unsaid = wanted == null || (wanted.name().isEmpty() && wanted.options().isEmpty());
-    // Options without a name are for the engine's default driver.
+    // If the spec has log options but no driver name, the options apply to the engine's default
+    // driver.
     return new NamedLogConfig(unsaid ? logDriver : Objects.requireNonNull(wanted));
   }
 }

@@ -23,9 +23,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Probes of one container, which this agent carries out. Blocks. */
+/**
+ * Runs the health probes of one container on behalf of the agent, and opens TCP connections to the
+ * container. The methods block.
+ */
 final class ContainerProbes {
-  private static final int MAX_OUTPUT = 4096; // as much as Docker keeps
+  private static final int MAX_OUTPUT = 4096; // Docker keeps the same number of bytes.
 
   private final DockerRuntime runtime;
   private final @Nullable TaskContext context;
@@ -34,11 +37,13 @@ final class ContainerProbes {
   private volatile @Nullable InetAddress source;
 
   /**
-   * Of a container.
+   * Creates the probe runner for a container.
    *
-   * @param context null where it was found
-   * @param id the engine's id of it
-   * @param address at which this machine reaches it; gives null if there is none
+   * @param context the task's context, or null if the container was adopted from a previous run of
+   *     the node
+   * @param id supplies the container's id on the engine
+   * @param address supplies the address at which this machine reaches the container, or null if
+   *     there is none
    */
   ContainerProbes(
       DockerRuntime runtime,
@@ -51,7 +56,7 @@ final class ContainerProbes {
     this.address = address;
   }
 
-  /** Carries out one probe. */
+  /** Runs one probe and returns its result. */
   ProbeResult run(Probe probe, Duration timeout) throws Exception {
     if (probe instanceof Probe.Http http) {
       return NetProbe.http(source(), reachedAt(), http.port(), http.path(), timeout);
@@ -67,15 +72,22 @@ final class ContainerProbes {
     return new ProbeResult(true, 0, "");
   }
 
-  /** Connects to a port on the way that probes take; see {@code Container.connect}. */
+  /**
+   * Opens a TCP connection to a port of the container, using the same route as the probes. This
+   * implements {@code Container.connect}.
+   */
   Interaction connect(int port, ExecStreams streams) throws IOException {
     return TaskConnection.open(
         source(), new InetSocketAddress(reachedAt(), port), streams, runtime.work());
   }
 
   /**
-   * Prepares this thread for a connection, and gives its source address. The host routes into an
-   * overlay only what comes from its address there; anything else would leave by its default route.
+   * Returns the source address for a connection to the container, or null to let the operating
+   * system choose it. With the kernel data plane, this also moves the calling thread into the
+   * host's network namespace.
+   *
+   * <p>The host routes a packet into an overlay network only if the packet comes from the host's
+   * own address on that overlay. Any other packet would leave through the default route.
    */
   private @Nullable InetAddress source() throws SocketException {
     Ip known = address.get();

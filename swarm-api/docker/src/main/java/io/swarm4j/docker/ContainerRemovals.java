@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes containers however often the engine refuses that, ever less often, and tells which ones
- * are still there. Thread-safe; nothing blocks.
+ * Removes containers from the engine, and retries failed removals with exponential backoff until
+ * they succeed. Removals that have failed are listed for the node's status. This class is
+ * thread-safe, and its methods do not block.
  */
 final class ContainerRemovals {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerRemovals.class);
@@ -30,7 +31,10 @@ final class ContainerRemovals {
   private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
   private static final double JITTER = 0.2;
 
-  /** Refusals from which on the log tells: a few are part of life, such as a removal under way. */
+  /**
+   * The number of failed attempts at which a warning is logged. A few failures are normal, for
+   * example while another removal of the container is in progress.
+   */
   private static final int NOTABLE = 4;
 
   private final Function<String, CompletionStage<?>> engine;
@@ -39,10 +43,11 @@ final class ContainerRemovals {
   private final Map<String, Removal> underWay = new ConcurrentHashMap<>();
 
   /**
-   * By one engine.
+   * Creates the removal queue for one engine.
    *
-   * @param engine makes one attempt at the container of an id; completes once that is gone
-   * @param chance for use on {@code loop} only
+   * @param engine makes one attempt to remove the container with the given id, and returns a stage
+   *     that completes once the container is gone
+   * @param chance the source of jitter, which is used only on {@code loop}
    */
   ContainerRemovals(Function<String, CompletionStage<?>> engine, Loop loop, Chance chance) {
     this.engine = engine;
@@ -50,7 +55,7 @@ final class ContainerRemovals {
     this.chance = chance;
   }
 
-  /** Begins to remove a container, unless that has begun. */
+  /** Starts removing a container, or returns the removal that is already in progress. */
   Removal remove(String id, @Nullable TaskId task, String name) {
     Removal fresh = new Removal(id, task, name);
     Removal present = underWay.putIfAbsent(id, fresh);
@@ -60,7 +65,7 @@ final class ContainerRemovals {
     return present == null ? fresh : present;
   }
 
-  /** Those that were refused at least once, longest first. */
+  /** Returns the pending removals that have failed at least once, oldest first. */
   List<StuckRemoval> stuck() {
     return underWay.values().stream()
         .map(removal -> removal.refused)
@@ -69,12 +74,15 @@ final class ContainerRemovals {
         .toList();
   }
 
-  /** The engine may have mended meanwhile what it failed at: nothing waits any longer. */
+  /**
+   * Retries all waiting removals immediately. This is called when the engine reconnects, because
+   * the cause of the failures may have gone away.
+   */
   void tryNow() {
     loop.execute(() -> underWay.values().forEach(Removal::hurry));
   }
 
-  /** The removal of one container. */
+  /** The removal of one container, together with its retry state. */
   final class Removal {
     private final String id;
     private final @Nullable TaskId task;
@@ -91,12 +99,18 @@ final class ContainerRemovals {
       this.name = name;
     }
 
-    /** Completes after the first attempt, whatever came of it. */
+    /**
+     * Returns a stage that completes after the first removal attempt, whether it succeeded or
+     * failed.
+     */
     CompletionStage<Void> tried() {
       return tried;
     }
 
-    /** Completes once the container is gone; fails only if this runtime ends before. */
+    /**
+     * Returns a stage that completes once the container has been removed. The stage fails only if
+     * the runtime is closed first.
+     */
     CompletionStage<Void> gone() {
       return gone;
     }
@@ -131,7 +145,8 @@ final class ContainerRemovals {
       if (failure instanceof InterruptedException
           || failure instanceof RejectedExecutionException) {
         underWay.remove(id);
-        gone.completeExceptionally(failure); // the next life of the runtime finds it
+        // The runtime is closing. The node's next run will find the container.
+        gone.completeExceptionally(failure);
         return;
       }
       StuckRemoval before = refused;

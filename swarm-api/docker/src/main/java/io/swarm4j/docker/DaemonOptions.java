@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The options of a Docker Engine that its API does not tell. They are read from the arguments and
- * the {@code daemon.json} of its process.
+ * The settings of a Docker daemon that the Engine API does not expose. They are read from the
+ * command line and the {@code daemon.json} file of the {@code dockerd} process.
  *
- * @param hasLogOptions whether its default log driver was given options
+ * @param hasLogOptions whether options are configured for the daemon's default log driver
  */
 record DaemonOptions(
     List<String> dns, List<String> dnsSearch, List<String> dnsOptions, boolean hasLogOptions) {
@@ -32,12 +32,14 @@ record DaemonOptions(
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * Of the engine that has a data directory; none if its process cannot be seen. Blocks.
+   * Reads the settings of the daemon that uses the given data directory. Returns {@link #NONE} if
+   * the daemon's process is not visible. This method blocks.
    *
-   * @param processes where the kernel lists them
+   * @param processes the directory in which the kernel lists processes, normally {@code /proc}
    */
   static DaemonOptions find(Path processes, Path dataRoot) {
-    Path database = dataRoot.resolve("volumes").resolve("metadata.db"); // which it keeps open
+    // The daemon keeps this file open, which identifies its process.
+    Path database = dataRoot.resolve("volumes").resolve("metadata.db");
     if (!Files.exists(database)) {
       return NONE;
     }
@@ -116,7 +118,10 @@ record DaemonOptions(
     return values;
   }
 
-  /** The name servers that the engine's containers ask: its own, or else the machine's. */
+  /**
+   * Returns the DNS servers that the engine's containers use. These are the servers configured for
+   * the daemon, or the machine's servers if the daemon has none.
+   */
   List<InetSocketAddress> nameServers() {
     List<InetSocketAddress> servers = new ArrayList<>();
     for (String address :
@@ -130,7 +135,10 @@ record DaemonOptions(
     return servers.isEmpty() ? ResolvConf.nameServers() : servers;
   }
 
-  /** The machine's lines of domains and options, with the engine's in their place. */
+  /**
+   * Returns the search domain and option lines for a container's {@code resolv.conf}. The daemon's
+   * settings replace the corresponding lines of the machine.
+   */
   List<String> resolverSettings(List<String> machine) {
     List<String> lines = new ArrayList<>(machine);
     if (!dnsSearch.isEmpty()) {

@@ -25,24 +25,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tries the data path between this node and the others, with datagrams that take the way of the
- * overlays' packets: the same addresses, port and firewalls. Thread-safe.
+ * Checks that overlay traffic can pass between this node and the other nodes. The probes are UDP
+ * datagrams that use the same addresses and port as overlay packets, so they pass the same
+ * firewalls. This class is thread-safe.
  *
- * <p>A check asks each node for an answer. Besides, nodes greet each other unasked, so that a check
- * can tell which direction is blocked.
+ * <p>A {@linkplain #check check} requests an answer from each node. In addition, the nodes send
+ * each other periodic greetings, so that a check can determine which direction is blocked.
  */
 final class DataPathProbes {
   private static final Logger LOG = LoggerFactory.getLogger(DataPathProbes.class);
 
   static final Duration GREETING_PERIOD = Duration.ofSeconds(2);
 
-  /** Longer than two periods, so that one lost greeting misleads no check. */
+  /**
+   * How long a check waits for answers. This is longer than two greeting periods, so that a single
+   * lost greeting does not cause a wrong diagnosis.
+   */
   static final Duration CHECK_LIMIT = Duration.ofSeconds(5);
 
-  /** After this long without any packet, an address counts as not translated. */
+  /**
+   * How long the node waits for a packet at an advertised address that its host does not have.
+   * After that time, it reports that no NAT forwards the address.
+   */
   static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
 
-  /** A header, a kind, and the ids of sender and receiver. */
+  /**
+   * The size of a probe in bytes. A probe consists of a header, a message type, and the node ids of
+   * the sender and the receiver.
+   */
   static final int BYTES = KernelPlane.probeHeader().length + 1 + 4 * Long.BYTES;
 
   private static final Duration REPEAT = Duration.ofMillis(250);
@@ -51,15 +61,15 @@ final class DataPathProbes {
   private static final byte REQUEST = 1;
   private static final byte ANSWER = 2;
 
-  /** This node's end of the data path. */
+  /** The local socket and addresses through which this node sends probes. */
   interface End {
-    /** Where other nodes send to. */
+    /** Returns the address to which other nodes send overlay traffic for this node. */
     Ip advertised();
 
-    /** The address of its host; another one if that is translated. */
+    /** Returns the host's own address, which differs from the advertised address behind NAT. */
     Ip local();
 
-    /** Does not block; the datagram may be lost. */
+    /** Sends a datagram without blocking. The datagram may be lost. */
     void send(InetSocketAddress to, byte[] datagram);
   }
 
@@ -86,12 +96,18 @@ final class DataPathProbes {
     loop.schedule(GREETING_PERIOD, this::greet);
   }
 
-  /** That the node's address seems to lead nowhere; empty if it does not. */
+  /**
+   * Returns a message for the node's status if packets to its advertised address do not seem to
+   * arrive, or an empty string otherwise.
+   */
   String trouble() {
     return trouble;
   }
 
-  /** Those that take probes, beginning after this node, so that all are greeted equally. */
+  /**
+   * Returns the other ready nodes that have a data path address. The list starts after this node's
+   * id, so that greetings are spread evenly over the nodes.
+   */
   private List<Peer> peers() {
     View view = states.get();
     if (view != listed) {
@@ -161,7 +177,10 @@ final class DataPathProbes {
     return states.get().cluster().spec().effectiveDataPathPort();
   }
 
-  /** Takes a datagram. Answers go to the address in the state, never to the one it came from. */
+  /**
+   * Handles a received probe. An answer is always sent to the address that the swarm's state
+   * records for the sender, and never to the datagram's source address.
+   */
   synchronized void receive(ByteBuffer datagram) {
     if (datagram.remaining() < BYTES) {
       return;
@@ -182,7 +201,11 @@ final class DataPathProbes {
     }
   }
 
-  /** Asks all nodes that are ready; completes with a finding for each one that does not answer. */
+  /**
+   * Probes all other ready nodes, and completes with a finding for each node that does not answer.
+   * If this node's own advertised address seems unreachable, the result is a single finding about
+   * that address.
+   */
   synchronized CompletionStage<List<Difference>> check() {
     List<Peer> peers = peers();
     Peer own = peer(states.get().node(self));
@@ -203,7 +226,8 @@ final class DataPathProbes {
     } else if (isInDoubt()) {
       found.complete(List.of(untranslated()));
     } else {
-      Instant settled = began.plus(REPEAT); // what was under way before says nothing
+      // Ignore packets that were already in flight when the check began.
+      Instant settled = began.plus(REPEAT);
       found.complete(
           silent.stream().map(peer -> blocked(peer, since(heard, peer, settled))).toList());
     }

@@ -21,9 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's end of the data path: the sockets of its probes, and which address of its host stands
- * for the advertised one, of which it keeps the kernel's plane informed. Thread-safe; has a thread
- * in the host's network namespace.
+ * Owns the UDP sockets for a node's {@link DataPathProbes}. It also determines which address of the
+ * host corresponds to the node's advertised address, and passes both addresses to the kernel data
+ * plane.
+ *
+ * <p>This class is thread-safe. It receives datagrams on its own thread, which runs in the host's
+ * network namespace.
  */
 final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataPathSocket.class);
@@ -39,7 +42,9 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private boolean told;
   private boolean closed;
 
-  /** Returns once the plane knows the addresses. Blocks. */
+  /**
+   * Opens the sockets, and blocks until the node's addresses have been passed to the data plane.
+   */
   static DataPathSocket open(
       Ip address, KernelPlane plane, Runnable enter, Time time, String name) {
     DataPathSocket socket = new DataPathSocket(address, plane);
@@ -56,20 +61,23 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     this.local = address;
   }
 
-  /** Other nodes send to another address from now on. */
+  /** Sets a new advertised address, which takes effect at the next {@link #check}. */
   void moveTo(Ip address) {
     wanted = address;
   }
 
-  /** Where other nodes shall send to; {@link #advertised} follows at the next {@link #check}. */
+  /**
+   * Returns the most recently requested advertised address. {@link #advertised} returns this
+   * address only after the next {@link #check}.
+   */
   Ip wanted() {
     return wanted;
   }
 
   /**
-   * Says whom to tell.
+   * Sets the callbacks for received datagrams and for address changes.
    *
-   * @param onMove runs once the plane has been told of other addresses
+   * @param onMove runs after new addresses have been passed to the data plane
    */
   void tell(Consumer<ByteBuffer> onReceive, Runnable onMove) {
     receiver = onReceive;
@@ -113,7 +121,10 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     }
   }
 
-  /** Follows the addresses of the host. On a thread in its network namespace. */
+  /**
+   * Checks the host's addresses, and updates the data plane and the sending socket if the local or
+   * advertised address has changed. The calling thread must be in the host's network namespace.
+   */
   synchronized void check() {
     if (closed || in == null) {
       return;
@@ -122,7 +133,8 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     Ip address = wanted;
     Ip own = behind(address);
     if (!told || !own.equals(local) || !address.equals(advertised)) {
-      if (!own.equals(address) && !(told && address.equals(advertised))) { // else it is lost
+      // Warn only for a new advertised address. Otherwise the host has just lost an address.
+      if (!own.equals(address) && !(told && address.equals(advertised))) {
         LOG.warn(
             "this host does not have the address {}: it needs translating to {}", address, own);
       }
@@ -144,7 +156,10 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     }
   }
 
-  /** A choice stays for as long as the host has that address. */
+  /**
+   * Returns the host's address that corresponds to an advertised address. Behind NAT, the previous
+   * choice is kept for as long as the host still has that address.
+   */
   private Ip behind(Ip address) {
     if (has(address)) {
       return address;
@@ -161,10 +176,14 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     }
   }
 
-  /** What translates an address is on the route to it. The address itself if there is none. */
+  /**
+   * Returns the source address that the host would use to reach an advertised address, because the
+   * NAT device is on the route to that address. Returns the given address if there is no route.
+   */
   private static Ip source(Ip translated) {
     try (DatagramSocket route = new DatagramSocket()) {
-      route.connect(new InetSocketAddress(translated.toInetAddress(), 1)); // which sends nothing
+      // Connecting a UDP socket selects a route without sending a packet.
+      route.connect(new InetSocketAddress(translated.toInetAddress(), 1));
       InetAddress source = route.getLocalAddress();
       return source.isAnyLocalAddress() ? translated : Ip.of(source);
     } catch (IOException noRoute) {

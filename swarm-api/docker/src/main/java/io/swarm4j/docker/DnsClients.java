@@ -15,7 +15,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the containers that query the DNS server of a node with the kernel's data plane. */
+/**
+ * Gives the node's DNS server information about the containers that query it. This class is used
+ * with the kernel data plane.
+ */
 record DnsClients(NodeId node, Supplier<View> states, KernelNode kernel) implements Askers {
 
   @Override
@@ -29,8 +32,12 @@ record DnsClients(NodeId node, Supplier<View> states, KernelNode kernel) impleme
   }
 
   /**
-   * An engine starts the program together with its namespace, which the data plane can only set up
-   * afterwards. A program that calls a service at once is held back at its question for the name.
+   * Returns a stage that completes once the querying task can reach the virtual IPs of services.
+   * DNS answers wait for this stage.
+   *
+   * <p>The engine starts a container's program as soon as its network namespace exists, and the
+   * data plane can configure the namespace only afterwards. Delaying the DNS answer keeps the
+   * program from connecting to a service too early.
    */
   @Override
   public CompletionStage<?> ready(Holder asker) {

@@ -36,7 +36,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A task of the Docker runtime. */
+/**
+ * Runs one task as a container on a Docker or Podman engine.
+ *
+ * <p>This class holds the container's id, its image and address, and whether it has exited. {@link
+ * SteppedContainer} orders the lifecycle steps on the runtime's loop. Each step calls the engine on
+ * a worker thread, and engine events arrive on yet another thread, so the shared fields are
+ * volatile or atomic.
+ *
+ * <p>A running container is not polled. Its exit and health are learned from the engine's events,
+ * and it is inspected again after every outage. Calls to the engine are retried during an outage,
+ * so each step must tolerate that an unanswered call has already taken effect.
+ */
 final class DockerContainer extends SteppedContainer {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
   private static final String DEFAULT_SIGNAL = "SIGTERM";
@@ -56,7 +67,7 @@ final class DockerContainer extends SteppedContainer {
   private volatile @Nullable String id;
   private volatile boolean abandoned;
   private volatile boolean creating;
-  private boolean startTried; // by one thread
+  private boolean startTried; // Used by one thread only.
   private volatile boolean awaitsStart;
   private volatile @Nullable AutoCloseable pull;
   private volatile @Nullable InspectImageResponse image;
@@ -68,7 +79,10 @@ final class DockerContainer extends SteppedContainer {
   private volatile boolean askedToEnd;
   private volatile String stopSignal = DEFAULT_SIGNAL;
 
-  /** A log that ends may have been ended by the engine: only the container tells. */
+  /**
+   * Gives a log reader access to this container. The engine may end a log stream while the
+   * container still runs, so the reader must check the container's state.
+   */
   private final ContainerLogReading.Source logSource =
       new ContainerLogReading.Source() {
         @Override
@@ -89,7 +103,7 @@ final class DockerContainer extends SteppedContainer {
         }
       };
 
-  /** Of a task that is to be run. */
+  /** Creates the object for a new task, whose container does not exist yet. */
   DockerContainer(TaskContext context, DockerRuntime runtime) {
     super(context.task().id(), context.name(), runtime.loop());
     this.runtime = runtime;
@@ -101,7 +115,7 @@ final class DockerContainer extends SteppedContainer {
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
-  /** Of a container that was found, running or ended by itself. */
+  /** Adopts a running or exited container from a previous run of the node. */
   DockerContainer(TaskId task, InspectContainerResponse found, DockerRuntime runtime) {
     super(task, found.getName(), runtime.loop());
     this.runtime = runtime;
@@ -117,7 +131,10 @@ final class DockerContainer extends SteppedContainer {
     poll(found);
   }
 
-  /** A task that never starts stays in the history, but its secrets need not. */
+  /**
+   * Deletes the task's secret and config files if {@code neverStarts} is true. Such a task stays in
+   * the task history, but its secrets do not need to be kept.
+   */
   private void forgetFilesIf(boolean neverStarts) {
     if (neverStarts) {
       runtime.work().execute(() -> runtime.cleanup().ended(task()));
@@ -128,7 +145,7 @@ final class DockerContainer extends SteppedContainer {
     return Objects.requireNonNull(context, "a container that was found is not prepared");
   }
 
-  /** The engine's id of the container. */
+  /** Returns the container's id on the engine. The container must have been created. */
   private String knownId() {
     return Objects.requireNonNull(id, "not created yet");
   }
@@ -138,7 +155,7 @@ final class DockerContainer extends SteppedContainer {
     progress = listener;
   }
 
-  // --- steps ------------------------------------------------------------------------------------
+  // --- Lifecycle steps ---
 
   @Override
   protected CompletionStage<Void> doPrepare() {
@@ -160,7 +177,7 @@ final class DockerContainer extends SteppedContainer {
                 () -> !abandoned);
     pull = null;
     if (abandoned) {
-      return; // no caller waits for it
+      return; // The task was stopped, so no caller is waiting for the container.
     }
     creating = true;
     try {
@@ -210,7 +227,8 @@ final class DockerContainer extends SteppedContainer {
       if (refusal != null && isCreatedOnly(found)) {
         throw refusal;
       }
-      readable.complete(Optional.of(found.getId())); // before the start there is nothing to follow
+      // The log can be followed only after the container has started.
+      readable.complete(Optional.of(found.getId()));
     } catch (RuntimeException failure) {
       runtime.startFailures().failed(fresh().task().serviceId(), failure);
       throw runtime.ends().startFailed(failure, image);
@@ -220,7 +238,8 @@ final class DockerContainer extends SteppedContainer {
     if (pid != null && pid > 0) {
       TaskContext task = fresh();
       if (NetworkLookup.ofNode(task.task(), task.service())
-          == null) { // never change the node's own
+          // A predefined network such as "host" belongs to the node and must never be reconfigured.
+          == null) {
         runtime.networking().started(task, pid);
       }
     }
@@ -230,18 +249,22 @@ final class DockerContainer extends SteppedContainer {
     return status(found, fresh().service().task().container().exposedPorts());
   }
 
-  /** A prune takes a container that waits for its start, and with it its networks and its image. */
+  /**
+   * Prepares the task again after its container or network has been removed. A {@code docker system
+   * prune} removes a container that has not started yet, together with its networks and its image.
+   */
   private void recreate(RuntimeException refusal) throws InterruptedException {
     LOG.info("task={} is prepared again: {}", name, EngineFailures.text(refusal));
     runtime.forget(knownId());
     startTried = false;
-    prepareNow(fresh()); // which removes what is left under its name
+    prepareNow(fresh()); // This also removes any leftover container that has the same name.
   }
 
   /**
-   * A task is used once: what has ended is not started again by a repeated call.
+   * Starts the container, unless an earlier attempt has already started it. A task runs only once,
+   * so a retry must not restart a container that has exited in the meantime.
    *
-   * @return the engine's refusal, which may come although the container runs
+   * @return the engine's error, if it returned one. The container may be running despite the error
    */
   private Optional<RuntimeException> startOnce() {
     if (startTried && !isCreatedOnly(runtime.onEngine().inspect(knownId()))) {
@@ -299,7 +322,11 @@ final class DockerContainer extends SteppedContainer {
         found.getId(), pid == null ? 0 : pid, null, List.copyOf(ports), attached ? null : address);
   }
 
-  /** The library has no field for it, and keeps unknown ones only at the top of an answer. */
+  /**
+   * Returns the container's stop signal, or SIGTERM if it has none. The value is read from the raw
+   * JSON, because docker-java has no field for it and preserves unknown fields only at the top
+   * level of a response.
+   */
   private static String stopSignal(InspectContainerResponse found) {
     return found.getRawValues().get("Config") instanceof Map<?, ?> config
             && config.get("StopSignal") instanceof String signal
@@ -325,7 +352,7 @@ final class DockerContainer extends SteppedContainer {
         .insist(
             signal + " to " + containerName(),
             () -> {
-              // The kernel forgets the figures when the container ends.
+              // Record the usage first, because the kernel discards it when the container exits.
               Optional.ofNullable(meter)
                   .flatMap(ContainerMeter::fromFiles)
                   .ifPresent(lastUsage::note);
@@ -382,7 +409,10 @@ final class DockerContainer extends SteppedContainer {
                         }));
   }
 
-  /** What there is to remove: also what was created although no answer told so. */
+  /**
+   * Returns the id of the container that must be removed, if there is one. If the response to the
+   * create call was lost, this searches the engine, because the container may exist anyway.
+   */
   private CompletionStage<Optional<String>> onEngine() {
     return id == null && creating
         ? runtime
@@ -398,14 +428,18 @@ final class DockerContainer extends SteppedContainer {
     return context == null ? ContainerNames.shown(name) : ContainerNames.of(context);
   }
 
-  // --- what the engine tells ---------------------------------------------------------------------
+  // --- Engine events ---
 
   /**
-   * The engine has told that the program ended. It answers questions about the container once it
-   * has tidied up, which takes seconds where many end at once; who comes next waits for that only
-   * if it may need what is given back, or it is not yet known why this one ended.
+   * Handles the engine's event that the container's program has exited.
    *
-   * @param code of its exit; null if the engine did not tell
+   * <p>The engine answers an inspection only after it has cleaned up the container, which takes
+   * seconds when many containers exit at once. To let the next task start sooner, the exit is
+   * reported without an inspection where that is safe. The container is still inspected if it holds
+   * a host port or fixed address that the next task may need, or if the reason for the exit is not
+   * yet known.
+   *
+   * @param code the exit code, or null if the event did not include it
    */
   void died(@Nullable Integer code) {
     if (code == null || code == KILLED || exclusive || !askedToEnd) {
@@ -416,14 +450,20 @@ final class DockerContainer extends SteppedContainer {
     }
   }
 
-  /** Finds out where a container is that something may have happened to. */
+  /**
+   * Inspects the container asynchronously and updates its exit and health status. Requests that
+   * arrive during an inspection are combined into one further inspection.
+   */
   void poll() {
     if (looksAsked.getAndIncrement() == 0) {
       checkOnce();
     }
   }
 
-  /** What is asked for meanwhile is answered by one more look. */
+  /**
+   * Inspects the container once, and repeats the inspection if {@link #poll()} was called in the
+   * meantime.
+   */
   private void checkOnce() {
     int asked = looksAsked.get();
     String sought = id;
@@ -433,7 +473,8 @@ final class DockerContainer extends SteppedContainer {
         .whenComplete(
             (found, failure) -> {
               if (failure != null && EngineFailures.isNotFound(failure)) {
-                runtime.work().execute(() -> gone(sought)); // which deletes files
+                // Use a worker thread, because this deletes files.
+                runtime.work().execute(() -> gone(sought));
               } else if (failure != null) {
                 LOG.debug("task={} cannot be looked at", name, failure);
               }
@@ -466,8 +507,9 @@ final class DockerContainer extends SteppedContainer {
   }
 
   /**
-   * Another client has removed the container: how it ended is not known. One that has not started
-   * is made again by its start.
+   * Ends the task because another client has removed its container, so the real exit code is
+   * unknown. This does nothing for a container that has not started yet, because the start step
+   * creates it again.
    */
   void gone(@Nullable String which) {
     if (!awaitsStart && Objects.equals(which, id) && ended.compareAndSet(false, true)) {
@@ -486,13 +528,14 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   public Optional<AutoCloseable> followHealth(HealthCheck check, HealthListener listener) {
-    // Podman checks only with the timers of systemd, and knows no start interval.
+    // With Podman, the agent runs the checks itself. Podman needs systemd timers to run health
+    // checks, and does not support a start interval.
     return DockerHealthChecks.isForEngine(check) && !runtime.engine().isPodman()
         ? Optional.of(health.follow(listener))
         : Optional.empty();
   }
 
-  // --- questions ---------------------------------------------------------------------------------
+  // --- Probes, logs, commands and usage ---
 
   @Override
   public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Health checks in the engine's terms and in ours. */
+/** Converts health checks between the swarm's model and the Engine API's format. */
 final class DockerHealthChecks {
   private static final String NONE = "NONE";
   private static final String COMMAND = "CMD";
@@ -22,14 +22,20 @@ final class DockerHealthChecks {
 
   private DockerHealthChecks() {}
 
-  /** Whether the engine itself can do such a check. */
+  /**
+   * Returns whether the engine can run the check itself, which is the case for command and shell
+   * probes.
+   */
   static boolean isForEngine(HealthCheck check) {
     return check.probe() instanceof Probe.Exec || check.probe() instanceof Probe.Shell;
   }
 
   /**
-   * What the engine is told: the check, none in place of the image's, times alone for the image's,
-   * or null to keep that as it is.
+   * Returns the health check setting with which a container is created.
+   *
+   * <p>If the spec has a command or shell check, the result is that check. For any other kind of
+   * check, the result disables the image's check. If the spec has no check, the result holds only
+   * the spec's timings for the image's check, or is null to leave the image's check unchanged.
    */
   static com.github.dockerjava.api.model.@Nullable HealthCheck toEngine(ContainerSpec spec) {
     HealthCheck check = spec.health();
@@ -63,7 +69,8 @@ final class DockerHealthChecks {
   }
 
   /**
-   * Lengthens the intervals that a container would inherit from its image, if they are too short.
+   * Raises the health check intervals that a container would inherit from its image to at least 100
+   * ms.
    */
   static void keepMinimumInterval(CreateContainerCmd command, @Nullable ContainerConfig image) {
     var inherited = image == null ? null : image.getHealthcheck();
@@ -88,12 +95,15 @@ final class DockerHealthChecks {
         && inherited < MIN_INTERVAL_NANOS;
   }
 
-  /** What keeps the engine from checking, whatever the image says. */
+  /** Returns the setting that disables the engine's health check, even if the image defines one. */
   static com.github.dockerjava.api.model.HealthCheck none() {
     return new com.github.dockerjava.api.model.HealthCheck().withTest(List.of(NONE));
   }
 
-  /** The check that an image brings along. */
+  /**
+   * Converts an image's health check to the swarm's model. The result is empty if the image has no
+   * check or disables it.
+   */
   static Optional<HealthCheck> ofImage(
       com.github.dockerjava.api.model.@Nullable HealthCheck check) {
     List<String> test =

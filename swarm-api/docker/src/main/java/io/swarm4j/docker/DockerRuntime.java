@@ -37,20 +37,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks as containers of a Docker Engine.
+ * Runs tasks as containers on a Docker Engine, or on Podman through its Docker-compatible API.
  *
- * <p>What the engine does by itself is left to it: health checks by commands, limits, logs. One
- * stream of events tells of the ends of containers; nothing is asked per container while it runs.
- * An engine that restarts, hangs or cannot be reached is an {@link #outage()}: steps that were
- * begun continue when it is back.
+ * <pre>{@code
+ * Swarm swarm =
+ *     Swarm.builder()
+ *         .runtime("w1", (node, time, loop) -> DockerRuntime.builder(time, node.name()).build())
+ *         .start();
+ * }</pre>
  *
- * <p>{@link #close()} removes all containers of this runtime; after {@link #detach()} they run on,
- * and the next runtime with the same owner takes them over.
+ * <p>The engine runs command health checks, enforces resource limits and stores the logs. The
+ * runtime learns of container exits from a single event stream instead of polling each container.
+ * While the engine is restarting, hung or unreachable, the runtime reports an {@link #outage()}.
+ * Operations that were in progress continue when the engine is back.
+ *
+ * <p>{@link #close()} removes all containers of this runtime. {@link #detach()} leaves them
+ * running, so that the next runtime with the same owner can adopt them.
+ *
+ * <p>This class is thread-safe. It owns the connection to the engine and an object for each of its
+ * containers. Lifecycle steps are ordered on the runtime's own loop, and calls to the engine run on
+ * worker threads. See {@code docs/docker.md} in the manual.
  */
 public final class DockerRuntime implements Runtime {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
-  /** Signals under way at a time; as many looks and removals beside them. */
+  /**
+   * The maximum number of concurrent engine calls of each kind. Signals, inspections and removals
+   * have separate queues.
+   */
   private static final int MAX_CALLS = 32;
 
   private final String owner;
@@ -110,7 +124,8 @@ public final class DockerRuntime implements Runtime {
     this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
-    // Containers that were connected to networks later have no labels of ours.
+    // With the kernel data plane, all containers are watched. A standalone container that was
+    // connected to a swarm network after its creation does not have this runtime's labels.
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
     this.retrying = new RetryingCalls(watch, builder.time.newChance());
@@ -121,7 +136,11 @@ public final class DockerRuntime implements Runtime {
     watch.start();
   }
 
-  /** For tasks that name none: as this runtime was told, or else as the engine was, or bounded. */
+  /**
+   * Returns the log driver for tasks whose spec does not name one. An explicit {@code rotation}
+   * takes precedence, followed by the engine's own logging configuration, and finally the default
+   * rotation.
+   */
   private LogDriver logDriver(@Nullable LogRotation rotation) {
     if (rotation == null && settings().hasOwnLogging()) {
       return new LogDriver("", Map.of());
@@ -140,11 +159,13 @@ public final class DockerRuntime implements Runtime {
   }
 
   /**
-   * Starts from the defaults.
+   * Returns a builder with the default options.
    *
-   * @param time real time: an engine does not wait
-   * @param owner name of the node whose containers these are, the same in its next life and other
-   *     than that of every other node on the engine
+   * @param time the source of time and threads. It must be real time, because the engine cannot
+   *     follow a virtual clock
+   * @param owner the name that identifies this node's containers. It must stay the same when the
+   *     node restarts, and differ from the owner of every other node on the engine
+   * @throws io.swarm4j.model.InvalidSpecException if {@code owner} is blank
    */
   public static Builder builder(Time time, String owner) {
     return new Builder(time, owner);
@@ -196,25 +217,30 @@ public final class DockerRuntime implements Runtime {
     return guest;
   }
 
-  /** By which this runtime finds the container of a guest. */
+  /**
+   * Returns the labels by which this runtime finds the standalone container that a guest task
+   * represents.
+   */
   Map<String, String> labels(GuestContainer guest) {
     return GuestLabels.of(owner, guest.task());
   }
 
   /**
-   * The task of a standalone container that was found on the engine.
+   * Returns the object that represents a standalone container that was found on the engine, and
+   * creates the object if necessary.
    *
-   * @param addedTo the container, if it was connected to the task's network after its creation
+   * @param addedTo the container's id if it was connected to the task's network after its creation,
+   *     and null otherwise
    */
   GuestContainer guest(TaskId task, @Nullable String addedTo) {
     return guests.computeIfAbsent(task, first -> new GuestContainer(task, addedTo, this));
   }
 
-  // --- recovery ----------------------------------------------------------------------------------
+  // --- Recovery ---
 
   /**
-   * Takes over the containers of a previous incarnation that run, or have ended by themselves
-   * meanwhile; those that were created and not started are removed.
+   * Adopts the containers from a previous run of the node that are still running or have exited in
+   * the meantime. Containers that were created but never started are removed.
    */
   @Override
   public CompletionStage<List<Container>> recover() {
@@ -227,9 +253,12 @@ public final class DockerRuntime implements Runtime {
         .thenCompose(Adoption::result);
   }
 
-  // --- what the engine tells ---------------------------------------------------------------------
+  // --- Engine events ---
 
-  /** Brings to containers what the engine tells of them. */
+  /**
+   * Routes the engine's events to the affected containers, and refreshes all containers after an
+   * outage.
+   */
   private final class Followed implements EngineWatch.Listener {
     @Override
     public void event(Event event) {
@@ -252,7 +281,7 @@ public final class DockerRuntime implements Runtime {
         return;
       }
       switch (action) {
-        case "start" -> {} // by this runtime
+        case "start" -> {} // This runtime started the container itself.
         case "destroy" -> container.gone(id);
         case "die" -> container.died(EngineWatch.exitCode(event));
         default -> container.poll();
@@ -289,7 +318,7 @@ public final class DockerRuntime implements Runtime {
     }
   }
 
-  // --- for containers ----------------------------------------------------------------------------
+  // --- Services for containers ---
 
   Loop loop() {
     return loop;
@@ -347,7 +376,11 @@ public final class DockerRuntime implements Runtime {
     return networking;
   }
 
-  /** The same if it is the kernel's, which alone takes containers after their creation. */
+  /**
+   * Returns the kernel data plane's networking, or null if this runtime uses another
+   * implementation. Only the kernel data plane can connect a container to a network after its
+   * creation.
+   */
   @Nullable KernelNetworking kernel() {
     return networking instanceof KernelNetworking kernel ? kernel : null;
   }
@@ -383,7 +416,10 @@ public final class DockerRuntime implements Runtime {
     return byId.containsKey(id);
   }
 
-  /** The tasks that this life of the runtime knows of. */
+  /**
+   * Returns the tasks whose containers this runtime instance has created or adopted, and not yet
+   * removed.
+   */
   Set<TaskId> tasks() {
     return containers.tasks();
   }
@@ -405,9 +441,12 @@ public final class DockerRuntime implements Runtime {
     cleanup.removed(guest.task());
   }
 
-  // --- end ---------------------------------------------------------------------------------------
+  // --- Shutdown ---
 
-  /** Ends and removes all containers; the next runtime of this node removes what stays. */
+  /**
+   * Stops and removes all containers of this runtime, and disconnects from the engine. This waits
+   * up to 30 seconds. The next runtime with the same owner cleans up any container that is left.
+   */
   @Override
   public void close() {
     if (containers.shut()) {
@@ -416,14 +455,20 @@ public final class DockerRuntime implements Runtime {
     }
   }
 
-  /** Lets go of the engine: what runs there runs on. Idempotent; a later close does nothing. */
+  /**
+   * Disconnects from the engine and leaves the containers running. Further calls to this method or
+   * to {@link #close()} have no effect.
+   */
   public void detach() {
     if (containers.shut()) {
       release();
     }
   }
 
-  /** Whether it has let go of the engine, which is of no use to it any more. */
+  /**
+   * Returns whether this runtime has been closed or detached, and can therefore no longer call the
+   * engine.
+   */
   boolean isReleased() {
     return released;
   }
@@ -437,12 +482,15 @@ public final class DockerRuntime implements Runtime {
     cleanup.close();
   }
 
-  /** Options of a Docker runtime. */
+  /** Configures and creates a {@link DockerRuntime}. */
   public static final class Builder {
-    /** Size of a log file unless {@link #logRotation} says otherwise: 10 MiB. */
+    /** The default size of a task's log file, 10 MiB. Use {@link #logRotation} to change it. */
     public static final long DEFAULT_LOG_FILE_BYTES = 10L << 20;
 
-    /** Number of log files per task unless {@link #logRotation} says otherwise. */
+    /**
+     * The default number of log files that are kept for each task. Use {@link #logRotation} to
+     * change it.
+     */
     public static final int DEFAULT_LOG_FILES = 3;
 
     private final Time time;
@@ -467,56 +515,82 @@ public final class DockerRuntime implements Runtime {
           .orThrow();
     }
 
-    /** Where the engine listens; by default {@link EngineAddress#LOCAL}. */
+    /** Sets the address of the engine. The default is {@link EngineAddress#LOCAL}. */
     public Builder engine(EngineAddress newAddress) {
       address = newAddress;
       return this;
     }
 
-    /** When images are fetched; by default where the node lacks them. */
+    /**
+     * Sets when images are pulled from their registry. The default is {@link PullPolicy#MISSING}.
+     */
     public Builder pull(PullPolicy policy) {
       pull = policy;
       return this;
     }
 
-    /** How to log in to registries; by default as the docker command line has stored it. */
+    /**
+     * Sets the source of the node's registry credentials. The default is {@link
+     * RegistryCredentials#STORED}, which uses the credentials that {@code docker login} has stored.
+     */
     public Builder credentials(RegistryCredentials source) {
       credentials = source;
       return this;
     }
 
-    /** Who may have which rights on the node; by default {@link AdmissionPolicy#STANDARD}. */
+    /**
+     * Sets the policy that decides which privileges tasks may have on this node. The default is
+     * {@link AdmissionPolicy#STANDARD}.
+     */
     public Builder admission(AdmissionPolicy policy) {
       admission = policy;
       return this;
     }
 
-    /** How containers come onto networks; by default the engine's default bridge. */
+    /**
+     * Sets how containers are connected to networks. The default is {@link
+     * ContainerNetworking#bridge()}, which uses the engine's default bridge.
+     */
     public Builder networking(ContainerNetworking how) {
       return networkingBy(engine -> how);
     }
 
-    /** The same for what has to talk to the engine, too. */
+    /**
+     * Sets a factory for the container networking, for implementations that need the runtime's
+     * connection to the engine.
+     */
     Builder networkingBy(Function<EngineConnection, ContainerNetworking> how) {
       networking = how;
       return this;
     }
 
-    /** What tasks get that mount the engine's socket; null, the default, for that one itself. */
+    /**
+     * Sets the socket that tasks get when they mount the engine's socket. With the default, null,
+     * they get the engine's own socket, which does not serve the swarm API.
+     */
     public Builder swarmSocket(@Nullable SwarmSocket inItsPlace) {
       socket = inItsPlace;
       return this;
     }
 
-    /** Adds a check that callback probes of all tasks can name. */
+    /**
+     * Registers a health check under a name, by which the callback probe of any task can refer to
+     * it.
+     */
     public Builder callback(String name, HealthCallback callback) {
       callbacks.put(name, callback);
       return this;
     }
 
     /**
-     * How long the engine may take for one answer; by default 60 s. A registry may be silent for
-     * half of that before it names the layers of an image, and for twice that afterwards.
+     * Sets the timeout for a response from the engine. The default is 60 seconds.
+     *
+     * <p>The timeouts for image pulls are derived from this value. A pull fails if the registry is
+     * silent for half of this time before it lists the image's layers, or for twice this time
+     * afterwards.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if {@code limit} is negative or longer than 292
+     *     years
      */
     public Builder answerLimit(Duration limit) {
       Check.of("DockerRuntime").duration(limit, "answerLimit").orThrow();
@@ -525,8 +599,11 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * How often an engine that says nothing is asked for a sign of life; one that takes longer than
-     * that to give it is unreachable. By default 5 s.
+     * Sets the interval at which the engine is pinged. The engine counts as unreachable if it does
+     * not answer a ping within the same time. The default is 5 seconds.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if {@code period} is negative or longer than
+     *     292 years
      */
     public Builder signsOfLife(Duration period) {
       Check.of("DockerRuntime").duration(period, "signsOfLife").orThrow();
@@ -535,11 +612,14 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * How much output is kept per task whose spec names no log driver. Without this call, an
-     * engine's default log driver counts, unless it is the unbounded one of a fresh engine.
+     * Sets how much output is kept for each task whose spec does not name a log driver.
      *
-     * @param fileBytes size from which on a new file is begun
-     * @param count how many files are kept
+     * <p>By default, such a task uses the engine's default log driver. If that driver is the
+     * unbounded one of an unconfigured engine, 3 files of 10 MiB are kept instead.
+     *
+     * @param fileBytes the size in bytes at which a new log file is started
+     * @param count the number of log files to keep
+     * @throws io.swarm4j.model.InvalidSpecException if either value is less than 1
      */
     public Builder logRotation(long fileBytes, int count) {
       Check.of("logRotation")
@@ -551,9 +631,9 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * Connects to the engine.
+     * Connects to the engine and returns the runtime.
      *
-     * @throws UnavailableException if it does not answer, with the address and what to do
+     * @throws UnavailableException if the engine does not answer, or is older than Docker 19.03
      */
     public DockerRuntime build() {
       EngineConnection engine = EngineConnection.open(address, answerLimit);

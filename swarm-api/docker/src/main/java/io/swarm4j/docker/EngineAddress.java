@@ -8,15 +8,15 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a Docker Engine listens.
+ * The address at which a Docker Engine serves its API.
  *
- * @param uri {@code unix:///path/of/socket} or {@code tcp://host:port}
- * @param certificates folder with {@code ca.pem}, {@code cert.pem} and {@code key.pem} for mutual
- *     TLS; null for none
+ * @param uri the address, in the form {@code unix:///path/of/socket} or {@code tcp://host:port}
+ * @param certificates the directory that contains {@code ca.pem}, {@code cert.pem} and {@code
+ *     key.pem} for mutual TLS, or null to connect without TLS
  */
 public record EngineAddress(URI uri, @Nullable Path certificates) {
 
-  /** The engine of this machine. */
+  /** The default address of the engine on this machine, {@code unix:///var/run/docker.sock}. */
   public static final EngineAddress LOCAL = of("unix:///var/run/docker.sock");
 
   public EngineAddress {
@@ -29,19 +29,31 @@ public record EngineAddress(URI uri, @Nullable Path certificates) {
         .orThrow();
   }
 
-  /** Without TLS. */
+  /**
+   * Returns the address of an engine that is reached without TLS.
+   *
+   * @param uri the address, in the form {@code unix:///path/of/socket} or {@code tcp://host:port}
+   * @throws IllegalArgumentException if {@code uri} is not a valid URI
+   * @throws io.swarm4j.model.InvalidSpecException if the URI has neither of these forms
+   */
   public static EngineAddress of(String uri) {
     return new EngineAddress(URI.create(uri), null);
   }
 
-  /** What {@link #certificates} let this side present and trust; null where there are none. */
+  /**
+   * Returns a TLS context that uses the files in {@link #certificates}, or null if this address has
+   * no certificates.
+   */
   public @Nullable SSLContext tls() {
     return certificates == null
         ? null
         : new LocalDirectorySSLConfig(certificates.toString()).getSSLContext();
   }
 
-  /** Whether the engine is on this machine and sees the same files. */
+  /**
+   * Returns whether the address is a Unix socket. Such an engine is assumed to run on this machine
+   * and to see the same files.
+   */
   boolean isLocal() {
     return isUnix(uri);
   }

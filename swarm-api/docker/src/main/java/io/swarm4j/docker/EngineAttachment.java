@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to the process of a container itself: its outputs from now on, and its input. */
+/**
+ * An attachment to the main process of a container, as with {@code docker attach}. It receives the
+ * output that the process writes from now on, and can send input.
+ */
 final class EngineAttachment implements Interaction {
   private static final Logger LOG = LoggerFactory.getLogger(EngineAttachment.class);
 
@@ -22,11 +25,11 @@ final class EngineAttachment implements Interaction {
   private final CompletionStage<Integer> exit;
 
   /**
-   * Connects. Does not block.
+   * Starts attaching to the container without blocking.
    *
-   * @param terminal whether the process has one
-   * @param input whether its input is open
-   * @param end the end of the task
+   * @param terminal whether the container has a terminal
+   * @param input whether the container's standard input is open
+   * @param end the stage that completes when the task exits
    */
   EngineAttachment(
       EngineConnection engine,
@@ -46,7 +49,8 @@ final class EngineAttachment implements Interaction {
               try (HijackedStream hijacked =
                   HijackedStream.open(engine.address(), path(input), "")) {
                 if (input) {
-                  // the engine would take the end of the input for that of the whole connection
+                  // Do not signal the end of the input, because the engine would close the whole
+                  // connection.
                   work.execute(() -> hijacked.sendOpenEnded(streams.stdin()));
                 }
                 hijacked.receive(terminal, streams);

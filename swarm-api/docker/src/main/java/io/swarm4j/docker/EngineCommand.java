@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One command beside the process of a container. */
+/**
+ * A command that runs inside a container in addition to its main process, as with {@code docker
+ * exec}.
+ */
 final class EngineCommand implements Interaction {
   private static final Logger LOG = LoggerFactory.getLogger(EngineCommand.class);
   private static final int NOT_FOUND = 127;
@@ -52,7 +55,7 @@ final class EngineCommand implements Interaction {
     this.exit = work.callUntilDone(this::run);
   }
 
-  /** Starts a command. Does not block. */
+  /** Starts a command in a container without blocking. */
   static EngineCommand start(
       EngineConnection engine,
       BlockingWork work,
@@ -88,7 +91,10 @@ final class EngineCommand implements Interaction {
     exit.complete(KILLED);
   }
 
-  /** Runs it on a thread of its own; its exit code, 127 if there is no such command. */
+  /**
+   * Runs the command on a worker thread and returns its exit code, which is 127 if the command does
+   * not exist.
+   */
   private int run() throws IOException, InterruptedException {
     String created = create();
     id = created;
@@ -155,7 +161,11 @@ final class EngineCommand implements Interaction {
     }
   }
 
-  /** The engine may report the end of the output before that of the command. */
+  /**
+   * Polls the engine until it reports the command's exit code, because the output may end before
+   * the engine has recorded the exit. Returns 126 if there is still no exit code after about five
+   * seconds.
+   */
   private int exitCode(String ended) throws InterruptedException {
     for (int look = 0; look < SETTLE_POLLS; look++) {
       InspectExecResponse state = engine.calls().inspectExecCmd(ended).exec();
@@ -172,16 +182,19 @@ final class EngineCommand implements Interaction {
   }
 
   /**
-   * The Engine API cannot end a command: the kernel can, where the engine's processes are those of
-   * this machine. Behind a socket of this machine there may be an engine in another one, whose
-   * numbers mean something else here: only a process that the kernel counts to the container is
-   * ended.
+   * Kills the process of a command whose connection was closed or has failed. The Engine API cannot
+   * do that, so this works only if the engine's processes run on this machine.
+   *
+   * <p>A local socket may lead to an engine on another machine, whose process ids mean something
+   * else here. The process is therefore killed only if its cgroup shows that it belongs to the
+   * container.
    */
   private void endAbandoned(String running) {
     if (!engine.address().isLocal()) {
       return;
     }
-    boolean interrupted = Thread.interrupted(); // one more question is asked before that counts
+    // Clear the interrupt flag so that one more engine call can be made. It is restored below.
+    boolean interrupted = Thread.interrupted();
     try {
       Long pid = engine.calls().inspectExecCmd(running).exec().getPidLong();
       ProcessHandle.of(Objects.requireNonNullElse(pid, 0L))

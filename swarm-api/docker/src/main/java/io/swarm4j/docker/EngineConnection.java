@@ -31,21 +31,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections to one Docker Engine, which speak an API version that both sides know. Thread-safe;
- * what it gives blocks.
+ * The HTTP clients for one container engine, which use an API version that both sides support. This
+ * class is thread-safe, and all calls to the engine block.
  */
 final class EngineConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineConnection.class);
 
   /**
-   * What commands are begun with: the library looks for a login for the image that it is given
-   * then, and refuses names that registries take, such as {@code my--app}.
+   * A placeholder image name with which docker-java commands are constructed, before the real name
+   * is set. The library parses the constructor's image name to look up credentials, and rejects
+   * some valid names, such as {@code my--app}.
    */
   private static final String UNPARSED = "unused.invalid/unused";
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Kept, because the library makes a new one for each call, which studies all types anew. */
+  /**
+   * The mapper that serializes docker-java commands. It is cached because the library creates a new
+   * mapper on every call, and each new mapper introspects all types again.
+   */
   private static final ObjectMapper COMMANDS = DockerClientConfig.getDefaultObjectMapper();
 
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
@@ -72,17 +76,18 @@ final class EngineConnection implements AutoCloseable {
     this.calls = DockerClientImpl.getInstance(config, http);
     this.streams = DockerClientImpl.getInstance(config, versions.versioned(http(config, null)));
     this.limit = limit;
-    // The library cannot close a request before its answer begins: this ends one that is given up.
+    // docker-java cannot cancel a request before its response begins. This long timeout eventually
+    // ends a pull request that has been abandoned.
     this.pulls =
         DockerClientImpl.getInstance(
             config, versions.versioned(http(config, limit.multipliedBy(10))));
   }
 
   /**
-   * Connects.
+   * Connects to an engine and checks that it answers.
    *
-   * @param limit how long an answer may take
-   * @throws UnavailableException if no engine answers there, or only one that is too old
+   * @param limit the timeout for a response
+   * @throws UnavailableException if no engine answers at the address, or the engine is too old
    */
   static EngineConnection open(EngineAddress address, Duration limit) {
     DefaultDockerClientConfig config = config(address);
@@ -135,20 +140,20 @@ final class EngineConnection implements AutoCloseable {
   }
 
   /**
-   * Asks for a sign of life.
+   * Checks that the engine answers.
    *
-   * @throws RuntimeException if there is none
+   * @throws RuntimeException if the engine does not answer
    */
   void ping() {
     versions.ping();
   }
 
-  /** Whether it is Podman behind its Docker-compatible socket. */
+  /** Returns whether the engine is Podman, reached through its Docker-compatible socket. */
   boolean isPodman() {
     return versions.isPodman();
   }
 
-  /** How long an answer may take. */
+  /** Returns the timeout for a response from the engine. */
   Duration answerLimit() {
     return limit;
   }
@@ -157,31 +162,37 @@ final class EngineConnection implements AutoCloseable {
     return address;
   }
 
-  /** Whether the engine knows a version of its API, be it newer than the one that is spoken. */
+  /**
+   * Returns whether the engine supports at least the given API version. That version may be newer
+   * than the version that requests use.
+   */
   boolean speaks(int major, int minor) {
     return versions.speaks(major, minor);
   }
 
-  /** The version in paths, such as {@code v1.41}. */
+  /** Returns the API version that is used in request paths, such as {@code v1.41}. */
   String version() {
     return versions.version();
   }
 
-  /** The logins that the docker command line has stored on this machine. */
+  /** Returns the registry credentials that the docker CLI has stored on this machine. */
   StoredLogins storedLogins() {
     return new StoredLogins(Path.of(config.getDockerConfigPath()));
   }
 
   /**
-   * Asks what the library has no words for.
+   * Sends a GET request, for endpoints or fields that docker-java does not support.
    *
-   * @throws RuntimeException if there is no answer
+   * @throws RuntimeException if the engine does not answer
    */
   Answer get(String path, Map<String, String> headers) {
     return ask(Request.builder().method(Request.Method.GET).putAllHeaders(headers), path);
   }
 
-  /** The same for what it shall do. */
+  /**
+   * Sends a POST request with a JSON body, for endpoints or fields that docker-java does not
+   * support.
+   */
   Answer post(String path, JsonNode body) {
     return ask(
         Request.builder()
@@ -199,35 +210,46 @@ final class EngineConnection implements AutoCloseable {
     }
   }
 
-  /** An answer of the engine. */
+  /** The HTTP status and JSON body of a response from the engine. */
   record Answer(int status, JsonNode json) {}
 
-  /** For calls that end soon; their time is limited. */
+  /** Returns the client for short calls, which has a response timeout. */
   DockerClient calls() {
     return calls;
   }
 
-  /** For calls that stay open as long as there is something to tell. */
+  /**
+   * Returns the client for long-lived streams such as events and logs, which has no response
+   * timeout.
+   */
   DockerClient streams() {
     return streams;
   }
 
-  /** A pull, to which tag and login are to be added. */
+  /**
+   * Returns a command that pulls from the repository. The caller must add the tag and any
+   * credentials.
+   */
   PullImageCmd pull(String repository) {
     return pulls.pullImageCmd(UNPARSED).withRepository(repository);
   }
 
-  /** The creation of a container, to which all else is to be added. */
+  /**
+   * Returns a command that creates a container from the image. The caller must add all other
+   * settings.
+   */
   CreateContainerCmd create(String image) {
     return calls.createContainerCmd(UNPARSED).withImage(image);
   }
 
   /**
-   * Creates a container on several networks, which the library cannot.
+   * Creates a container that is connected to the given networks. The request is built here because
+   * docker-java cannot create a container on several networks.
    *
-   * @param networks the container's place on each, by name; only one before version 1.44
-   * @return its id
-   * @throws DockerException if the engine refuses
+   * @param networks the container's endpoints by network name. Engines before API version 1.44
+   *     accept only one
+   * @return the id of the new container
+   * @throws DockerException if the engine rejects the request
    */
   String create(CreateContainerCmd command, Map<String, ContainerNetwork> networks) {
     ObjectNode body = COMMANDS.valueToTree(command);
@@ -266,7 +288,7 @@ final class EngineConnection implements AutoCloseable {
     }
   }
 
-  /** Closes a stream that may have ended already. */
+  /** Closes a stream, and ignores the error if the stream has already ended. */
   static void endStream(java.io.Closeable stream) {
     try {
       stream.close();

@@ -35,8 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one owner does with containers of an engine. All calls block; they can be repeated when
- * their answer was lost.
+ * Creates, finds, inspects and removes the containers of one node on a container engine.
+ *
+ * <p>This class has no mutable state. The engine is the only record of the containers, which are
+ * recognized by the node's owner label. All methods that call the engine block, and must not run on
+ * a loop. They do not retry, but are written so that a caller can repeat them after a lost
+ * response.
  */
 final class EngineContainers {
   private static final Logger LOG = LoggerFactory.getLogger(EngineContainers.class);
@@ -67,7 +71,7 @@ final class EngineContainers {
     this.socket = socket;
   }
 
-  /** All containers with the owner's label, whatever their state; the newest first. */
+  /** Returns all containers that have the owner's label, in any state, newest first. */
   List<Container> all() {
     return engine
         .calls()
@@ -77,7 +81,10 @@ final class EngineContainers {
         .exec();
   }
 
-  /** Creates a task's container, or finds the one that an unanswered attempt has created. */
+  /**
+   * Creates a task's container and returns its id. If an earlier attempt whose response was lost
+   * has already created a container for the task, that container is replaced.
+   */
   String create(TaskContext task) {
     List<Mount> mounts = ContainerMounts.of(task);
     if (engine.isPodman()) {
@@ -102,7 +109,10 @@ final class EngineContainers {
     }
   }
 
-  /** Podman would say no more than that its monitor has failed. */
+  /**
+   * Fails the task if it sets the log option {@code tag} for a driver other than journald. Podman
+   * does not support that, and its own error would say only that its monitor process failed.
+   */
   private void requireNoLogTag(@Nullable LogDriver log) {
     if (log != null && log.options().containsKey("tag")) {
       String driver = log.name().isEmpty() ? settings.get().logDriver() : log.name();
@@ -115,7 +125,10 @@ final class EngineContainers {
     }
   }
 
-  /** Whether it has a socket on which a previous incarnation of this node listened. */
+  /**
+   * Returns whether a running container mounts the API socket of a previous run of this node, on
+   * which nothing listens any more.
+   */
   boolean hasDeadSocket(InspectContainerResponse found) {
     return socket != null && runs(found) && socket.isMountedBy(found);
   }
@@ -133,11 +146,13 @@ final class EngineContainers {
           command, engine.calls().inspectImageCmd(image).exec().getConfig());
     }
     if (engine.isPodman()) {
-      command.withHealthcheck(DockerHealthChecks.none()); // see DockerContainer.followHealth
+      // With Podman, the agent runs health checks itself (see DockerContainer.followHealth).
+      command.withHealthcheck(DockerHealthChecks.none());
       PodmanMounts.provideVolumes(mounts, engine);
       PodmanMounts.keepVolumesEmpty(Objects.requireNonNull(command.getHostConfig()));
     }
-    // Newer engines take all networks at once, and ignore link-layer addresses that come later.
+    // Newer engines accept all networks in the create request. They ignore the MAC address of a
+    // network that is connected later.
     int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;
     Map<String, ContainerNetwork> places = new LinkedHashMap<>();
     networks.endpoints().stream()
@@ -163,7 +178,12 @@ final class EngineContainers {
     return id;
   }
 
-  /** None where it could not be handed over: the engine's own names the same servers. */
+  /**
+   * Returns the content of the container's {@code resolv.conf}, or null if the node does not
+   * provide the file. It is not provided if the spec mounts its own file, or if files cannot be
+   * passed to the engine. In the second case, the file that the engine generates uses the same
+   * servers.
+   */
   private @Nullable String resolver(TaskContext task, Attachments networks) {
     ContainerSpec spec = task.service().task().container();
     boolean own =
@@ -177,7 +197,10 @@ final class EngineContainers {
             .orElse(null);
   }
 
-  /** What stays goes with the task, which finds it. */
+  /**
+   * Tries to remove a container whose setup has failed. If that fails too, the container is found
+   * and removed later, together with its task.
+   */
   private void removeIfPossible(String id, RuntimeException failure) {
     try {
       remove(id);
@@ -239,7 +262,10 @@ final class EngineContainers {
     return engine.calls().inspectContainerCmd(id).exec();
   }
 
-  /** The address at which the engine's host reaches a container; null if it has none. */
+  /**
+   * Returns the address at which the engine's host reaches a container, or null if the container
+   * has none.
+   */
   @Nullable Ip address(InspectContainerResponse found) {
     if ("host".equals(found.getHostConfig().getNetworkMode())) {
       return Ip.v4(127, 0, 0, 1);
@@ -253,8 +279,8 @@ final class EngineContainers {
   }
 
   /**
-   * Whether a container has a port of the host or an address that was chosen for it, which no other
-   * can have before the engine has taken it back.
+   * Returns whether a container uses the host's ports or a fixed IP address. No other container can
+   * use these resources until the engine has released them.
    */
   static boolean isExclusive(InspectContainerResponse found) {
     Ports bound = found.getHostConfig().getPortBindings();
@@ -265,7 +291,9 @@ final class EngineContainers {
             .anyMatch(chosen -> chosen != null && chosen.getIpv4Address() != null);
   }
 
-  /** Whether a container has a program that may write and end, even if it stands still now. */
+  /**
+   * Returns whether the container is running or paused, so that it may still write output and exit.
+   */
   static boolean runs(InspectContainerResponse found) {
     return Boolean.TRUE.equals(found.getState().getRunning());
   }
@@ -275,7 +303,7 @@ final class EngineContainers {
     return true;
   }
 
-  /** The end of what a container has written, both streams as they came. */
+  /** Returns the last five lines of a container's log, with stdout and stderr interleaved. */
   String lastWords(String id) throws InterruptedException {
     StringBuffer words = new StringBuffer();
     EngineStream<Frame> reading =
@@ -297,8 +325,12 @@ final class EngineContainers {
   }
 
   /**
-   * The task that a container runs; empty for a foreign container. Labels alone do not tell, since
-   * {@code docker commit} and tools that copy containers hand them on.
+   * Returns the task that a container runs, or an empty result if the container is not a task of
+   * this node.
+   *
+   * <p>The labels are not sufficient, because {@code docker commit} and tools that clone containers
+   * copy them. The container must also have the task's name or be connected to an overlay network
+   * of the swarm.
    */
   Optional<TaskId> task(Container found) {
     boolean hasPlaceOfTask =
@@ -310,7 +342,10 @@ final class EngineContainers {
                     || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task)));
   }
 
-  /** The id of the container that was made for a guest; later ones are copies of it. */
+  /**
+   * Returns the id of the standalone container that a guest task represents. If several containers
+   * have the task's label, the oldest is returned, because the others are copies.
+   */
   Optional<String> findGuest(TaskId task) {
     return all().stream()
         .filter(found -> task.equals(GuestLabels.task(found.getLabels())) && task(found).isEmpty())
@@ -319,9 +354,10 @@ final class EngineContainers {
   }
 
   /**
-   * The container of a task whose id is not known, since the answer of its creation was lost.
+   * Searches the engine for a task's container. This is needed when the response to the create
+   * request was lost.
    *
-   * @return its id; empty if there is none
+   * @return the container's id, or an empty result if the container does not exist
    */
   Optional<String> find(TaskId task) {
     return all().stream()
@@ -330,7 +366,10 @@ final class EngineContainers {
         .findFirst();
   }
 
-  /** Removes a container with its anonymous volumes, at once; whether it was there. */
+  /**
+   * Force-removes a container together with its anonymous volumes, and returns whether the
+   * container existed.
+   */
   boolean remove(String id) {
     try {
       engine.calls().removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What an engine says of its machine; asked for when it comes into reach. Thread-safe. */
+/**
+ * Caches the information that an engine reports about its machine and its settings. The cache is
+ * refreshed whenever the engine becomes reachable. This class is thread-safe.
+ */
 final class EngineDescription {
   private final EngineConnection engine;
   private volatile NodeDescription latest;
@@ -24,10 +27,12 @@ final class EngineDescription {
   private volatile EngineSettings settings = EngineSettings.DEFAULT;
 
   /**
-   * What tells the engines of one machine apart, by whichever socket they are reached.
+   * Identifies an engine among the engines of one machine, regardless of the socket through which
+   * it is reached. Neither component is unique on its own.
    *
-   * @param id which engines that read the same configuration folder share
-   * @param root its data directory, which engines in containers share
+   * @param id the engine's id, which is the same for engines that share a configuration directory
+   * @param root the engine's data directory, whose path may be the same for engines that run in
+   *     containers
    */
   record Identity(String id, String root) {}
 
@@ -48,12 +53,16 @@ final class EngineDescription {
     return settings;
   }
 
-  /** Asks anew. Blocks. */
+  /** Fetches the information from the engine again. This method blocks. */
   void refresh() {
     latest = ask();
   }
 
-  /** Reads a tree: the library's class lacks generic resources, and is slow to set up. */
+  /**
+   * Fetches {@code /info} and returns the node's description, updating the identity and settings as
+   * well. The response is read as a JSON tree, because docker-java's class lacks generic resources
+   * and is slow to initialize.
+   */
   private NodeDescription ask() {
     EngineConnection.Answer answer = engine.get("/info", Map.of());
     JsonNode info = answer.json();
@@ -114,7 +123,8 @@ final class EngineDescription {
       byType.get(type).forEach(name -> plugins.add(new Plugin(type, name.asText())));
     }
     if (engine.isPodman()) {
-      // It does not list its alias of k8s-file, nor its host network. Overlays are its bridges.
+      // Podman does not list json-file, its alias for k8s-file, or its host network. The swarm
+      // implements overlay networks on Podman's bridges.
       plugins.add(new Plugin("Log", "json-file"));
       plugins.add(new Plugin("Network", "host"));
       plugins.add(new Plugin("Network", "overlay"));

@@ -12,12 +12,17 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What goes wrong with an engine, told apart. */
+/**
+ * Classifies the exceptions of calls to the container engine, and converts them to task failures.
+ */
 final class EngineFailures {
   private static final Pattern MESSAGE =
       Pattern.compile("\"message\"\\s*:\\s*\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-  /** docker-java writes the status with the digits of the default locale. */
+  /**
+   * Matches the status prefix of a docker-java error message. It accepts any Unicode digits,
+   * because the library formats the status in the default locale.
+   */
   private static final Pattern STATUS = Pattern.compile("^Status \\p{Nd}+: ");
 
   private static final Pattern REMOVED =
@@ -27,7 +32,10 @@ final class EngineFailures {
 
   private EngineFailures() {}
 
-  /** Whether the engine could not be reached or did not answer, so that its answer is unknown. */
+  /**
+   * Returns whether a call failed because the engine was unreachable or its response was cut off.
+   * In that case, it is unknown whether the call took effect.
+   */
   static boolean isOutage(Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof DockerException || each instanceof TaskFailure) {
@@ -49,17 +57,26 @@ final class EngineFailures {
             && empty.getOriginalMessage().startsWith("No content"));
   }
 
-  /** Whether the engine says that it failed itself, so that a repetition may succeed. */
+  /**
+   * Returns whether the engine reported an internal error (HTTP 5xx), after which a retry may
+   * succeed.
+   */
   static boolean isEnginesOwn(Throwable failure) {
     return failure instanceof DockerException refused && refused.getHttpStatus() >= 500;
   }
 
-  /** Whether a call that has to succeed in the end is to be made again. */
+  /**
+   * Returns whether the failure may be temporary, because the engine was unreachable or reported an
+   * internal error.
+   */
   static boolean mayPass(Throwable failure) {
     return isOutage(failure) || isEnginesOwn(failure);
   }
 
-  /** Whether it failed itself, but for what it says that it never does. */
+  /**
+   * Returns whether the engine reported an internal error other than 501 (Not Implemented), which
+   * is permanent.
+   */
   static boolean isPassing(Throwable failure) {
     return isEnginesOwn(failure) && ((DockerException) failure).getHttpStatus() != NOT_IMPLEMENTED;
   }
@@ -68,12 +85,18 @@ final class EngineFailures {
     return failure instanceof NotFoundException;
   }
 
-  /** Whether a start was refused because the container or one of its networks has been removed. */
+  /**
+   * Returns whether a container failed to start because the container or one of its networks has
+   * been removed.
+   */
   static boolean isRemoved(Throwable failure) {
     return isNotFound(failure) || REMOVED.matcher(text(failure)).find();
   }
 
-  /** The engine's own words, without the frame around them. */
+  /**
+   * Returns the engine's own error message, without the status prefix and the JSON around it. For
+   * other failures, returns the message of the root cause.
+   */
   static String text(Throwable failure) {
     Throwable root = failure;
     while (!(root instanceof DockerException)
@@ -92,7 +115,7 @@ final class EngineFailures {
     return text;
   }
 
-  /** A failure of a task that the engine refused to create or start. */
+  /** Converts an error from creating or starting a container into a task failure. */
   static TaskFailure startFailed(Throwable failure) {
     if (failure instanceof TaskFailure known) {
       return known;
@@ -101,7 +124,7 @@ final class EngineFailures {
     return new TaskFailure(new Reason.StartFailed(text), text, failure);
   }
 
-  /** The failure of a task that cannot start, for a reason that the node itself has found. */
+  /** Returns a task failure for a problem that the node itself has detected. */
   static TaskFailure startFailed(String text) {
     return new TaskFailure(new Reason.StartFailed(text), text);
   }

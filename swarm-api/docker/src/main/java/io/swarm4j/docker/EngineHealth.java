@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What the engine's own checks of one container have found. Thread-safe. */
+/**
+ * Remembers the latest result of the health check that the engine runs for one container, and
+ * forwards results to a listener. This class is thread-safe.
+ */
 final class EngineHealth {
   private @Nullable HealthListener listener;
   private @Nullable HealthState last;

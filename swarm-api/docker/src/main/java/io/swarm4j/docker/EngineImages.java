@@ -21,11 +21,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The images of one engine. Thread-safe; blocks. */
+/**
+ * Looks up and pulls images on one container engine. This class is thread-safe, and its methods
+ * block.
+ */
 final class EngineImages {
   private static final Logger LOG = LoggerFactory.getLogger(EngineImages.class);
 
-  /** How an engine tells of its own time limits. */
+  /**
+   * Matches the error messages with which an engine reports that its request to a registry timed
+   * out.
+   */
   private static final Pattern TIMED_OUT =
       Pattern.compile("(?i)timeout exceeded|i/o timeout|handshake timeout|deadline exceeded");
 
@@ -51,11 +57,12 @@ final class EngineImages {
   }
 
   /**
-   * Makes sure that the engine has the image of a task.
+   * Ensures that the engine has a task's image, pulling it if the pull policy requires that. If the
+   * pull fails but the engine has a local copy, the copy is used.
    *
-   * @param progress hears how a pull comes along
-   * @param cancel gets what ends a pull that is not wanted any more
-   * @throws TaskFailure if it cannot be had, in the registry's own words
+   * @param progress receives progress updates during a pull
+   * @param cancel receives a handle that cancels the pull when it is closed
+   * @throws TaskFailure if the image is not available. The message includes the registry's error
    */
   InspectImageResponse ensure(
       TaskContext task, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
@@ -85,7 +92,10 @@ final class EngineImages {
         .orElseThrow(() -> failure(image, "the registry gave another image than asked for", null));
   }
 
-  /** Whether a reference is a digest, or the id of an image or its beginning. */
+  /**
+   * Returns whether a reference always denotes the same image, because it is a digest, an image id
+   * or a prefix of the id.
+   */
   private static boolean isFixed(String image, InspectImageResponse found) {
     return image.contains("@")
         || (image.matches("(sha256:)?[0-9a-f]{12,64}")
@@ -100,7 +110,7 @@ final class EngineImages {
     }
   }
 
-  /** What the engine knows of an image that it has. */
+  /** Inspects an image on the engine. The result is empty if the engine does not have the image. */
   Optional<InspectImageResponse> find(String image) {
     try {
       return Optional.of(engine.calls().inspectImageCmd(image).exec());
@@ -109,7 +119,10 @@ final class EngineImages {
     }
   }
 
-  /** With each login in turn until the registry takes one: that of a service may have expired. */
+  /**
+   * Pulls an image, trying the given credentials in order until a pull succeeds. The fallback is
+   * needed because the service's credentials may have expired.
+   */
   private void pull(
       String image,
       List<AuthConfig> tried,
