@@ -12,6 +12,8 @@ import io.swarm4j.store.Transaction;
 
 /**
  * Marks the tasks of a node as orphaned when the node is not expected to report their status again.
+ * This frees their slots, although the tasks may still be running. Fenced tasks are therefore
+ * orphaned only by force. This class is stateless, and writes only to the caller's transaction.
  */
 public final class Orphans {
   private Orphans() {}

@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Creates, replaces and removes tasks so that each service has the tasks that its spec requires.
  *
  * <p>This reconciler determines which services and slots a change affects, and delegates only those
- * to {@link ReplicatedServices}, {@link GlobalServices} or {@link JobServices}. The cost of a
- * change thus does not grow with the size of the swarm in the common case, but a new leader must
- * check every service once. It owns the sets of affected services and slots, and runs on the
- * leader's loop.
+ * to {@link ReplicatedServices}, {@link GlobalServices} or {@link JobServices}. This avoids
+ * periodic scans of all services, but a new leader must check every service once. The reconciler
+ * owns the sets of affected services and slots, and runs on the leader's loop.
  */
 public final class ServiceOrchestrator implements Reconciler {
   private final Set<NodeId> unchecked = new LinkedHashSet<>();

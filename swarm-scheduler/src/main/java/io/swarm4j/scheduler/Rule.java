@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One affinity, topology or preference rule for the tasks of a group. A rule is either required or
  * soft. A soft rule has a weight, and only influences the ranking of nodes.
+ *
+ * <p>Rules read cached task counts instead of the state. This makes them fast, but callers must
+ * call {@link #refresh} after nodes have changed. A rule belongs to one {@link ClusterModel} and is
+ * not thread-safe.
  */
 abstract class Rule {
   /**

@@ -20,7 +20,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Assembles the agent of a node from the runtime that runs its tasks and its connection to the
- * leader.
+ * leader. Embedded swarms, node processes and the simulator all create their agents with this
+ * immutable record, so they run the same agent logic.
  *
  * @param id the id of the agent's node
  * @param address the address at which the node's tasks are reachable
