@@ -1,4 +1,6 @@
-/** Runs tasks as containers of a Docker Engine. */
+/**
+ * Runs tasks as containers on a Docker Engine or Podman.
+ */
 module io.swarm4j.docker {
   requires transitive io.swarm4j;
   requires com.fasterxml.jackson.core;

@@ -25,13 +25,16 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The bridge networks that an engine has for overlays. Blocks; not thread-safe. */
+/**
+ * Creates and removes the engine's bridge networks that represent the swarm's overlay networks. The
+ * methods block. This class is not thread-safe.
+ */
 final class EngineNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(EngineNetworks.class);
 
   private final EngineConnection engine;
 
-  /** Those of which the log has said that they are outdated. */
+  /** The networks for which a warning about outdated options has already been logged. */
   private final Set<String> reported = new HashSet<>();
 
   EngineNetworks(EngineConnection engine) {
@@ -39,10 +42,10 @@ final class EngineNetworks {
   }
 
   /**
-   * Makes a network, unless it is there.
+   * Creates the engine's network for an overlay, unless a usable network of that name exists.
    *
-   * @return whether it was made
-   * @throws DockerException if the engine refuses
+   * @return whether the network was created
+   * @throws DockerException if the engine rejects the request
    */
   boolean provide(String name, Overlay overlay, int mtu) {
     Map<String, String> options = options(overlay, mtu);
@@ -55,7 +58,10 @@ final class EngineNetworks {
     return missing;
   }
 
-  /** The names of those that no container is on, not even one that is stopped. */
+  /**
+   * Returns the names of the swarm's networks on the engine that have no container, not even a
+   * stopped one.
+   */
   Set<String> empty() {
     Set<String> names = new TreeSet<>();
     engine
@@ -75,10 +81,10 @@ final class EngineNetworks {
   }
 
   /**
-   * The subnets of the networks that others have made, each with the network's name. For any
-   * thread.
+   * Returns the subnets of the engine's networks that the swarm did not create, each mapped to the
+   * name of its network. This method may be called from any thread.
    *
-   * @param driver which networks count
+   * @param driver selects the networks to include by the name of their driver
    */
   Map<Subnet, String> foreignSubnets(Predicate<String> driver) {
     Map<Subnet, String> found = new TreeMap<>(Comparator.comparing(Subnet::toString));
@@ -97,7 +103,10 @@ final class EngineNetworks {
     return found;
   }
 
-  /** Whether it is gone: it stays while the engine uses it, or does not answer. */
+  /**
+   * Removes a network and returns whether it is gone. Returns false if the network is still in use
+   * or the engine does not answer.
+   */
   boolean remove(String name) {
     try {
       engine.calls().removeNetworkCmd(name).exec();
@@ -126,8 +135,8 @@ final class EngineNetworks {
   }
 
   /**
-   * Only Podman's own route makes a network on a bridge that exists, and without a name server of
-   * its own at the address of the swarm's.
+   * Creates the network through Podman's native API. Only that API can use an existing bridge and
+   * disable Podman's own DNS server, which would take the address of the swarm's DNS server.
    */
   private void createOnPodman(String name, Overlay overlay, int mtu) {
     ObjectNode network = JsonNodeFactory.instance.objectNode();
@@ -160,8 +169,9 @@ final class EngineNetworks {
   }
 
   /**
-   * Engines from version 28 on are told to let everything in: the data plane keeps overlays apart,
-   * and their newer firewall leaves no place to others.
+   * Returns the bridge driver's options for an overlay. On Docker 28 and newer, the options disable
+   * the engine's filtering of incoming packets. The data plane isolates the overlays itself, and
+   * could not override the rules of these engines' firewall.
    */
   private Map<String, String> options(Overlay overlay, int mtu) {
     Map<String, String> options = new LinkedHashMap<>();
@@ -182,8 +192,12 @@ final class EngineNetworks {
   }
 
   /**
-   * A previous incarnation of the node may have left it, with other addresses of the node, or with
-   * other options, such as those for an older engine. Such a network is removed.
+   * Returns whether a usable network of this name exists, and removes the network if it is
+   * outdated.
+   *
+   * <p>A previous run of the node may have left a network with other gateway addresses, or with the
+   * options for an older engine. If only the options differ and the network cannot be removed, it
+   * is kept and a warning is logged.
    */
   private boolean isThere(String name, Overlay overlay, Map<String, String> options) {
     try {

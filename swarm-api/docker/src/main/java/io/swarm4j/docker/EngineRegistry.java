@@ -23,9 +23,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registries as a Docker Engine reaches them, with its mirrors, certificates and insecure
- * registries. An image that only the engine itself has is in no registry: it keeps its tag.
- * Thread-safe.
+ * Resolves image tags to digests through a Docker Engine, so that the engine's mirrors,
+ * certificates and insecure registries apply. An image that exists only on the engine and in no
+ * registry keeps its tag. Podman does not support these lookups.
+ *
+ * <pre>{@code
+ * EngineRegistry registry =
+ *     EngineRegistry.open(new RealTime(), EngineAddress.LOCAL, RegistryCredentials.STORED);
+ * Swarm swarm = Swarm.builder().imageResolver(registry).start();
+ * }</pre>
+ *
+ * <p>This class is thread-safe. See {@code docs/docker.md} in the manual.
  */
 public final class EngineRegistry implements ImageResolver, AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
@@ -45,9 +53,10 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
   }
 
   /**
-   * Connects to an engine.
+   * Connects to an engine and returns a resolver that uses it. The caller must close the resolver.
    *
-   * @throws UnavailableException if it does not answer
+   * @param credentials the credentials to use for requests that do not bring their own
+   * @throws UnavailableException if the engine does not answer, or is older than Docker 19.03
    */
   public static EngineRegistry open(
       Time time, EngineAddress address, RegistryCredentials credentials) {
@@ -112,7 +121,8 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
     List<Platform> platforms = new ArrayList<>();
     for (JsonNode each : list) {
       String os = each.path("os").asText();
-      if (!os.isEmpty() && !os.equals("unknown")) { // attestations are not for any machine
+      // Attestation manifests have the OS "unknown" and are not platforms.
+      if (!os.isEmpty() && !os.equals("unknown")) {
         platforms.add(new Platform(os, HostFacts.architecture(each.path("architecture").asText())));
       }
     }

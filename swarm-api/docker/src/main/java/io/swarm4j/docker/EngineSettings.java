@@ -8,21 +8,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the operator has set for all containers of an engine.
+ * The engine-wide settings that affect how the runtime creates containers.
  *
- * @param logDriver the default one
- * @param rootUid the machine's id of the containers' root: not 0 with {@code userns-remap}
- * @param rootGid the same for its group
- * @param sharesFiles whether this JVM sees the engine's files, as it does not from a container
+ * @param logDriver the name of the engine's default log driver
+ * @param rootUid the host's user id for root in containers, which is 0 unless {@code userns-remap}
+ *     is enabled
+ * @param rootGid the host's group id for root in containers
+ * @param sharesFiles whether this JVM sees the same files as the engine, which is not the case if
+ *     the JVM runs in a container
  */
 record EngineSettings(
     String logDriver, long rootUid, long rootGid, boolean sharesFiles, DaemonOptions options) {
   static final EngineSettings DEFAULT = new EngineSettings("", 0, 0, false, DaemonOptions.NONE);
 
-  /** An engine that remaps users names its data directory after the ids of their root. */
+  /**
+   * Matches the data directory of an engine with {@code userns-remap}, whose name is the remapped
+   * {@code <uid>.<gid>} of root.
+   */
   private static final Pattern REMAPPED = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");
 
-  /** Of the engine that has answered {@code /info}. Blocks. */
+  /**
+   * Reads the settings from the engine's {@code /info} response and, for a local engine, from the
+   * daemon's configuration. This method blocks.
+   */
   static EngineSettings of(JsonNode info, EngineAddress engine) {
     String root = info.path("DockerRootDir").asText("");
     Matcher ids = REMAPPED.matcher(root);
@@ -37,12 +45,18 @@ record EngineSettings(
         local ? DaemonOptions.find(Path.of("/proc"), Path.of(root)) : DaemonOptions.NONE);
   }
 
-  /** Whether logs are set up otherwise than as the unbounded files of a fresh engine. */
+  /**
+   * Returns whether the operator has configured a log driver or log options, instead of leaving the
+   * engine's default of unbounded log files.
+   */
   boolean hasOwnLogging() {
     return options.hasLogOptions() || !logDriver.matches("|json-file|k8s-file");
   }
 
-  /** A task's file with the owner that it needs on the machine. */
+  /**
+   * Returns the file target with its owner translated from container ids to host ids, which differ
+   * with {@code userns-remap}.
+   */
   FileTarget onMachine(FileTarget inTask) {
     return new FileTarget(
         inTask.name(), shift(inTask.uid(), rootUid), shift(inTask.gid(), rootGid), inTask.mode());

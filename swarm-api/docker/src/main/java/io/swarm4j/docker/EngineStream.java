@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine sends as it comes, on a thread of the library. The library's own base class logs
- * every end of a connection as an error with its stack, which is the daily bread of a node.
+ * Base class for callbacks that receive a streamed response from the engine, on a thread of
+ * docker-java. It replaces the library's own base class, which logs every broken connection as an
+ * error with a stack trace, although that is routine for a node.
  */
 abstract class EngineStream<T> implements ResultCallback<T> {
   private final CountDownLatch done = new CountDownLatch(1);
@@ -18,14 +19,15 @@ abstract class EngineStream<T> implements ResultCallback<T> {
   private @Nullable Throwable failure;
   private boolean closed;
 
-  /** Something has come. */
+  /** Handles the next item of the stream. */
   @Override
   public abstract void onNext(T item);
 
   /**
-   * Nothing more will come; called once.
+   * Called at most once, when the stream ends. It is not called if {@link #close} has completed
+   * first.
    *
-   * @param cause null if the engine has ended it gracefully
+   * @param cause the error that ended the stream, or null if the engine ended it normally
    */
   void ended(@Nullable Throwable cause) {}
 
@@ -62,7 +64,10 @@ abstract class EngineStream<T> implements ResultCallback<T> {
     ended(cause);
   }
 
-  /** As {@link #await()}, for a limited time; whether it has ended. */
+  /**
+   * Waits up to {@code limit} for the stream to end, and returns whether it has ended. Throws the
+   * stream's error in the same way as {@link #await()}.
+   */
   final boolean await(Duration limit) throws InterruptedException {
     if (!done.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
       return false;
@@ -71,7 +76,10 @@ abstract class EngineStream<T> implements ResultCallback<T> {
     return true;
   }
 
-  /** Waits for the end; throws what went wrong, unless it was closed. */
+  /**
+   * Waits for the stream to end. Throws the error that ended the stream, unless the stream was
+   * closed from this side.
+   */
   final void await() throws InterruptedException {
     done.await();
     synchronized (this) {
@@ -83,7 +91,7 @@ abstract class EngineStream<T> implements ResultCallback<T> {
     }
   }
 
-  /** Ends it from this side. Idempotent. */
+  /** Closes the stream from this side. This method is idempotent. */
   @Override
   public final void close() {
     Closeable open;

@@ -7,12 +7,13 @@ import io.swarm4j.model.ScopeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes volumes of an engine. Blocks. */
+/** Deletes volumes from a container engine. The methods block. */
 final class EngineVolumes {
   private EngineVolumes() {}
 
   /**
-   * Deletes a volume, or with an empty name all of a scope. Fails while a container runs with one.
+   * Deletes a volume. If {@code name} is empty, deletes all volumes of the named scope. The call
+   * fails if a running container uses one of the volumes.
    */
   static void delete(EngineConnection engine, String owner, @Nullable ScopeId scope, String name) {
     if (scope == null) {
@@ -27,14 +28,18 @@ final class EngineVolumes {
             .exec()
             .getVolumes();
     for (InspectVolumeResponse volume : found == null ? List.<InspectVolumeResponse>of() : found) {
-      String[] parts = volume.getName().split("_", 3); // see ContainerMounts
+      // The name has the form <scope>_<scope id>_<name> (see ContainerMounts).
+      String[] parts = volume.getName().split("_", 3);
       if (name.isEmpty() || (parts.length == 3 && parts[2].equals(name))) {
         delete(engine, owner, volume.getName());
       }
     }
   }
 
-  /** The containers of ended tasks are kept for their logs, and would hold the volume. */
+  /**
+   * Deletes a volume after removing this node's stopped containers that use it. Those containers
+   * are normally kept for their logs, and would prevent the deletion.
+   */
   private static void delete(EngineConnection engine, String owner, String volume) {
     List<Container> ended =
         engine
@@ -49,7 +54,7 @@ final class EngineVolumes {
     try {
       engine.calls().removeVolumeCmd(volume).exec();
     } catch (NotFoundException gone) {
-      // as it is wanted
+      // The volume is already gone.
     }
   }
 }

@@ -19,15 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches an engine: one stream of events for all containers of a node, and now and again a sign of
- * life. When the engine comes back after an outage, everything is looked up once. Thread-safe.
+ * Follows the events of a container engine and tracks whether the engine is reachable.
+ *
+ * <p>One event stream covers all containers of the node, which avoids polling each container. The
+ * cost is that events are lost during an outage, so the {@link Listener} is asked to inspect all
+ * containers whenever the engine comes back. A periodic ping detects an engine that hangs, and a
+ * stream that ends is reopened with exponential backoff.
+ *
+ * <p>The current stream, the outage and the backoff are guarded by one lock, so this class is
+ * thread-safe. Timers run on the runtime's loop. Events arrive on a thread of docker-java, and
+ * pings run on worker threads.
  */
 final class EngineWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineWatch.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
 
-  /** Events of that much time before a reconnection are told again: no clock is exact. */
+  /**
+   * How far into the past a new event stream starts, to allow for a difference between the clocks
+   * of the node and the engine.
+   */
   private static final Duration OVERLAP = Duration.ofSeconds(2);
 
   private final EngineConnection engine;
@@ -44,34 +55,40 @@ final class EngineWatch implements AutoCloseable {
   private Timer next = Timer.NONE;
   private boolean closed;
 
-  /** Hears of containers, on threads that may block. */
+  /** Receives the engine's events and changes in its reachability, on threads that may block. */
   interface Listener {
-    /** Something happened to a container. */
+    /** Called when a container starts, exits, changes its health status or is removed. */
     void event(Event event);
 
-    /** A network was made or removed, or got a container; told where all containers are watched. */
+    /**
+     * Called when a network is created or removed, or a container is connected to it. Network
+     * events are delivered only if the watch has no label filter.
+     */
     default void networkEvent(Event event) {}
 
     /**
-     * The engine answers, and may be another than before; comes before waiting calls continue.
+     * Called when the engine answers on a new connection or after an outage, before waiting calls
+     * resume. The engine may have been upgraded or reconfigured in the meantime.
      *
-     * @throws RuntimeException if it is unreachable again
+     * @throws RuntimeException if the engine is unreachable again
      */
     default void connected() {}
 
     /**
-     * The engine is in reach, for the first time or again: what happened meanwhile is not told.
+     * Called after the engine has become reachable, for the first time or after an outage. Events
+     * from the outage are not replayed, so the listener must inspect its containers.
      *
-     * @throws RuntimeException if it is unreachable again
+     * @throws RuntimeException if the engine is unreachable again
      */
     void cameIntoReach();
   }
 
   /**
-   * Of one engine.
+   * Creates a watch that does nothing until {@link #start} is called.
    *
-   * @param labels what the containers have whose events are told
-   * @param signsOfLife how often the engine is asked for one, and how long it may take to give it
+   * @param labels the labels that a container must have for its events to be delivered. An empty
+   *     map selects all containers
+   * @param signsOfLife the interval between pings, which is also the timeout of a ping
    */
   EngineWatch(
       EngineConnection engine,
@@ -93,7 +110,10 @@ final class EngineWatch implements AutoCloseable {
     loop.execute(this::planPing);
   }
 
-  /** Why the engine is of no use now. */
+  /**
+   * Returns the reason why the engine is currently unreachable, or an empty result if it is
+   * reachable.
+   */
   Optional<String> outage() {
     lock.lock();
     try {
@@ -103,7 +123,7 @@ final class EngineWatch implements AutoCloseable {
     }
   }
 
-  /** Waits until the engine is in reach, at most so long. */
+  /** Blocks until the engine is reachable, the time limit has passed, or this watch is closed. */
   void awaitReach(Duration limit) throws InterruptedException {
     lock.lock();
     try {
@@ -116,7 +136,10 @@ final class EngineWatch implements AutoCloseable {
     }
   }
 
-  /** Waits for a while, whatever happens, unless this is closed. */
+  /**
+   * Blocks for the given time, regardless of the engine's state. Returns early only if this watch
+   * is closed.
+   */
   void pause(Duration time) throws InterruptedException {
     lock.lock();
     try {
@@ -150,7 +173,10 @@ final class EngineWatch implements AutoCloseable {
         .exec(new Events());
   }
 
-  /** Of a container that died; null if it is not told. */
+  /**
+   * Returns the exit code from a container's {@code die} event, or null if the event has no valid
+   * exit code.
+   */
   static @Nullable Integer exitCode(Event died) {
     Map<String, String> attributes =
         died.getActor() == null ? null : died.getActor().getAttributes();
@@ -162,7 +188,7 @@ final class EngineWatch implements AutoCloseable {
     }
   }
 
-  /** One stream of events. */
+  /** One connection to the engine's event stream. */
   private final class Events extends EngineStream<Event> {
     @Override
     public void onStart(Closeable opened) {
@@ -239,7 +265,7 @@ final class EngineWatch implements AutoCloseable {
       lock.lock();
       try {
         if (stream != null) {
-          stream.close(); // which brings about the next attempt
+          stream.close(); // Close the event stream so that a new connection is attempted.
         }
       } finally {
         lock.unlock();
@@ -277,7 +303,10 @@ final class EngineWatch implements AutoCloseable {
     }
   }
 
-  /** A stream that is silent does not tell an engine that hangs from one that is idle. */
+  /**
+   * Pings the engine, updates the outage state and schedules the next ping. The event stream alone
+   * cannot distinguish a hung engine from an idle one.
+   */
   private void ping() {
     work.callWithin(
             signsOfLife,

@@ -10,19 +10,29 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * An engine uses the driver and options of a mount only if it has no volume of that name yet. A
- * task whose spec points the volume elsewhere would run on the former place without a word.
+ * Detects a volume that already exists on the engine with a different driver or different options
+ * than a task's mount specifies.
+ *
+ * <p>The engine applies a mount's driver and options only when it creates the volume. Without this
+ * check, a task whose spec points the volume to new storage would silently keep using the old
+ * storage.
  */
 final class ExistingVolumes {
   private static final String STACK = "com.docker.stack.namespace";
 
-  /** What Podman reads out of the option {@code o}, and lists beside it. */
+  /**
+   * The options that Podman derives from the option {@code o} and lists in addition to it. They are
+   * ignored in comparisons.
+   */
   private static final Set<String> DERIVED_BY_PODMAN =
       Set.of("SIZE", "INODES", "UID", "GID", "NOQUOTA");
 
   private ExistingVolumes() {}
 
-  /** Fails a task that defines a volume otherwise than the engine has it. Blocks. */
+  /**
+   * Fails the task if one of its mounts defines a volume differently from the existing volume of
+   * that name. This method blocks.
+   */
   static void requireAsDefined(List<Mount> mounts, EngineConnection engine) {
     for (Mount mount : mounts) {
       String name = mount.source();
@@ -33,7 +43,7 @@ final class ExistingVolumes {
       try {
         difference = difference(mount, engine.calls().inspectVolumeCmd(name).exec());
       } catch (DockerException absent) {
-        continue; // the creation of the container makes it, or says why not
+        continue; // Creating the container will create the volume, or report why that failed.
       }
       if (!difference.isEmpty()) {
         throw EngineFailures.startFailed(
@@ -55,13 +65,17 @@ final class ExistingVolumes {
         || mount.labels().containsKey(STACK);
   }
 
-  /** Names options without their values, which may be passwords. */
+  /**
+   * Describes how an existing volume differs from the mount's definition, or returns an empty
+   * string if they match. The text names options without their values, which may be passwords.
+   */
   private static String difference(Mount mount, InspectVolumeResponse found) {
     String driver = untagged(found.getDriver());
     Map<String, String> has = Objects.requireNonNullElse(found.getOptions(), Map.of());
     Map<String, String> labels = Objects.requireNonNullElse(found.getLabels(), Map.of());
     Map<String, String> wanted = mount.driverOptions();
-    // Without options, a mount takes what an operator has made, but not what its stack has.
+    // A mount without options accepts the options of a volume that an operator created. If the
+    // mount's own stack created the volume, the options must match.
     boolean complete =
         !wanted.isEmpty()
             || (labels.containsKey(STACK) && labels.get(STACK).equals(mount.labels().get(STACK)));
@@ -69,7 +83,7 @@ final class ExistingVolumes {
     if (!wantedDriver.equals(driver) && (complete || !wantedDriver.equals("local"))) {
       return "the driver " + driver + " instead of " + wantedDriver;
     }
-    // Only the engine that had a plugin make a volume knows its options.
+    // For a plugin's volume, only the engine that created it knows the options.
     if (!complete || (has.isEmpty() && !driver.equals("local"))) {
       return "";
     }

@@ -39,18 +39,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands for a container of {@link Guests}: has its networks ready on the engine, and ends with it.
- * A container has one for the networks that it was created with, and one for each that was added.
- * What runs there is its maker's, and is never ended from here.
+ * The task that represents a standalone container on the swarm's networks. A client creates such a
+ * container itself, for example with {@code docker run --network}. See {@link Guests}.
+ *
+ * <p>The task sets up the networks on the engine, holds the container's addresses, and ends when
+ * the container is removed. A container has one such task for the networks that it was created
+ * with, and one more for each network that was connected later. The container belongs to the
+ * client, so this class never stops or removes it. Removing the task only disconnects the container
+ * from the task's networks.
+ *
+ * <p>The state consists of the container's id, network settings and last exit code, and is updated
+ * from the engine's events. Calls to the engine run on the runtime's worker threads, and changes to
+ * the container's networks synchronize on this object.
  */
 final class GuestContainer implements Container {
   private static final Logger LOG = LoggerFactory.getLogger(GuestContainer.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** How long its maker may take to make it. */
+  /** How long the client may take to create the container before the task ends. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** How long, and how often, the first process of a container that is about to start is sought. */
+  /** How long to search for the first process of a container that is about to start. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration START_POLL_INTERVAL = Duration.ofMillis(5);
@@ -76,9 +85,11 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * One that was found on the engine.
+   * Creates the task's object for a standalone container that was found on the engine during
+   * recovery.
    *
-   * @param addedTo the container, if it was connected to the task's network after its creation
+   * @param addedTo the container's id if it was connected to the task's network after its creation,
+   *     and null otherwise
    */
   GuestContainer(TaskId task, @Nullable String addedTo, DockerRuntime runtime) {
     this.added = addedTo != null;
@@ -127,7 +138,10 @@ final class GuestContainer implements Container {
     listener.accept(exitCode);
   }
 
-  /** Its container may wait a long time for its start, of which alone the engine tells. */
+  /**
+   * Ends the task if the client has not created the container. This queries the engine, because the
+   * runtime is notified only when a container starts, which may be long after its creation.
+   */
   private void endIfAbsent() {
     try {
       if (container() == null) {
@@ -139,7 +153,10 @@ final class GuestContainer implements Container {
     }
   }
 
-  /** The id of its container; null if there is none yet. Blocks. */
+  /**
+   * Returns the id of the standalone container, or null if it does not exist yet. This method may
+   * block to query the engine.
+   */
   private @Nullable String container() {
     if (id == null) {
       runtime.onEngine().findGuest(task).ifPresent(found -> id = found);
@@ -155,10 +172,13 @@ final class GuestContainer implements Container {
     return added && container.equals(id);
   }
 
-  /** The engine tells of its container, or of a copy that has the same labels. */
+  /**
+   * Handles an engine event for the standalone container, or for a copy that has the same labels.
+   */
   void heard(String action) {
     if (added && action.equals("die")) {
-      expectStart(); // of a restart, too, newer engines tell only just before its program runs
+      // The container may restart, and newer engines report that only just before its program runs.
+      expectStart();
     }
     if (List.of("start", "die", "destroy").contains(action)) {
       runtime.work().execute(() -> poll(action.equals("destroy")));
@@ -166,8 +186,9 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Its container may be about to start. A program that asks for a name at once would be answered
-   * by the engine alone, so the container's queries are led to the node before it runs.
+   * Starts searching for the processes of a container that may be about to start, so that its DNS
+   * queries can be redirected to the node before its program runs. Otherwise only the engine, which
+   * does not know the swarm's names, would answer the program's first queries.
    */
   void expectStart() {
     String container = id;
@@ -193,7 +214,10 @@ final class GuestContainer implements Container {
     }
   }
 
-  /** Lets it reach services by their addresses if it runs, and ends with it if it is gone. */
+  /**
+   * Inspects the standalone container. If it is running, the data plane is set up so that it can
+   * reach services. If it has been removed, the task ends. This method blocks.
+   */
   void poll() {
     poll(false);
   }
@@ -215,7 +239,11 @@ final class GuestContainer implements Container {
     }
   }
 
-  /** What it gives completes once the data plane has followed, too. */
+  /**
+   * Inspects the container, and reports its state to the agent and the data plane. For a container
+   * that was connected to the network after its creation, the returned stage completes once the
+   * data plane has applied the change.
+   */
   private synchronized CompletionStage<Void> follow(String container) {
     InspectContainerResponse found = runtime.onEngine().inspect(container);
     int pid = Objects.requireNonNullElse(found.getState().getPid(), 0);
@@ -231,7 +259,8 @@ final class GuestContainer implements Container {
     }
     if (!added || kernel == null) {
       runtime.networking().adopted(task, pid, own);
-      // On overlays it has the task's addresses, whatever networks of the engine it is on, too.
+      // With the kernel data plane, the container is reached at the task's overlay addresses, even
+      // if it is also connected to other networks of the engine.
       Ip now = kernel == null ? runtime.onEngine().address(found) : null;
       if (now != null) {
         address = now;
@@ -243,14 +272,14 @@ final class GuestContainer implements Container {
       Ip server = serverOfNode(found);
       asksEngine = server == null;
       if (pid == 0 && "created".equals(found.getState().getStatus())) {
-        expectStart(); // newer engines tell of a start only just before its program runs
+        expectStart(); // Newer engines report a start only just before the program runs.
       }
       return kernel.joined(task, pid, own, server);
     }
     return CompletableFuture.completedFuture(null);
   }
 
-  /** The container's own ports that the engine publishes. */
+  /** Returns the container-side numbers of the ports that the engine publishes on the host. */
   private static Set<Integer> publishedPorts(InspectContainerResponse container) {
     Ports ports = container.getNetworkSettings().getPorts();
     Set<Integer> published = new TreeSet<>();
@@ -267,7 +296,10 @@ final class GuestContainer implements Container {
     return published;
   }
 
-  /** The name server that the container was given at its creation; null if none. */
+  /**
+   * Returns the address of the node's DNS server if the container was configured with it at
+   * creation, and null otherwise.
+   */
   private static @Nullable Ip serverOfNode(InspectContainerResponse container) {
     Map<String, String> labels = container.getConfig().getLabels();
     String server = labels == null ? null : labels.get(GuestServices.SERVER_LABEL);
@@ -305,7 +337,11 @@ final class GuestContainer implements Container {
             });
   }
 
-  /** A container that outlives its place must not keep addresses that others will get. */
+  /**
+   * Disconnects the container from the task's networks, and logs a warning if that fails. The
+   * container may outlive the task, and must not keep addresses that will be given to other
+   * containers.
+   */
   private void leaveOverlays() {
     try {
       leave();
@@ -335,7 +371,10 @@ final class GuestContainer implements Container {
     return () -> {};
   }
 
-  /** Carries out one of the commands that {@link Guests} names. */
+  /**
+   * Handles one of the commands that {@link Guests} defines, instead of running a program. The
+   * command connects the container, disconnects it, or translates a create request for the engine.
+   */
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
     return Interaction.of(runtime.work().call(() -> run(spec.command(), streams)), () -> {});

@@ -21,9 +21,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places that clients' containers have on networks of the swarm, as an engine knows them. The
- * labels of a container are fixed, so a place that was added later names its task in its own
- * options. Blocks.
+ * Finds, adds and removes the endpoints that standalone containers have on the swarm's networks.
+ * The methods that call the engine block.
+ *
+ * <p>A container's labels cannot be changed. An endpoint that is added after the container's
+ * creation therefore stores the id of its task in the endpoint's driver options.
  */
 final class GuestEndpoints {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -35,7 +37,10 @@ final class GuestEndpoints {
     this.engine = engine;
   }
 
-  /** The task of each place that was added to a container, with that one's id. */
+  /**
+   * Finds the endpoints that were added to standalone containers after their creation. Returns a
+   * map from each endpoint's task to the id of its container.
+   */
   Map<TaskId, String> added(Predicate<Container> isTask) {
     Map<TaskId, String> found = new LinkedHashMap<>();
     for (Container each : engine.calls().listContainersCmd().withShowAll(true).exec()) {
@@ -62,9 +67,13 @@ final class GuestEndpoints {
     }
   }
 
-  /** A container's networks of the swarm, each with the task that it was added for. */
+  /**
+   * Returns the names of a container's swarm networks. Each name is mapped to the task for which
+   * the endpoint was added, or to an empty value if the container was created with that endpoint.
+   */
   private static Map<String, Optional<TaskId>> places(InspectContainerResponse container) {
-    JsonNode told = JSON.valueToTree(container.getRawValues()); // the library drops the options
+    // Read the raw JSON, because docker-java drops the driver options.
+    JsonNode told = JSON.valueToTree(container.getRawValues());
     Map<String, Optional<TaskId>> places = new TreeMap<>();
     for (Map.Entry<String, JsonNode> place : told.at("/NetworkSettings/Networks").properties()) {
       if (isOfSwarm(place.getKey())) {
@@ -76,9 +85,11 @@ final class GuestEndpoints {
   }
 
   /**
-   * The engine's networks on which a container is by one task.
+   * Returns the names of the engine's networks to which a container is connected on behalf of one
+   * task.
    *
-   * @param added the task; null for the one that the container was created with
+   * @param added the task for which an endpoint was added later, or null for the task with which
+   *     the container was created
    */
   static Set<String> networks(InspectContainerResponse container, @Nullable TaskId added) {
     Map<String, Optional<TaskId>> places = places(container);
@@ -91,22 +102,23 @@ final class GuestEndpoints {
   }
 
   /**
-   * Adds a place to a container.
+   * Connects a container to a network on behalf of a task, and returns the engine's response.
    *
-   * @param asked the client's settings for it
+   * @param asked the endpoint settings from the client's request
    */
   Answer connect(String container, NetworkEndpoint place, JsonNode asked, TaskId task) {
     ObjectNode config = GuestRequest.in(place, asked);
     config.withObjectProperty(OPTIONS).put(GuestServices.LABEL, task.toString());
     if (engine.speaks(1, 48) && config.path("GwPriority").asInt() == 0) {
-      config.put("GwPriority", -1); // its way to the outside stays, and with it its connections
+      // Keep the container's default gateway, so that its open connections survive.
+      config.put("GwPriority", -1);
     }
     ObjectNode body = JSON.createObjectNode().put("Container", container);
     return engine.post(
         "/networks/" + place.network() + "/connect", body.set("EndpointConfig", config));
   }
 
-  /** Takes a container off networks. */
+  /** Disconnects a container from the given networks. */
   void disconnect(String container, Set<String> networks) {
     for (String network : networks) {
       engine

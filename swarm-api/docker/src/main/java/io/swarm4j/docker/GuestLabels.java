@@ -6,18 +6,22 @@ import io.swarm4j.model.TaskId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How a node finds the containers of {@link Guests} on its engine. */
+/**
+ * Builds and reads the labels by which a node finds the standalone containers of {@link Guests} on
+ * its engine.
+ */
 final class GuestLabels {
   private GuestLabels() {}
 
-  /** The labels of the container that a task stands for. */
+  /** Returns the labels for the standalone container that a task represents. */
   static Map<String, String> of(String owner, TaskId task) {
     return Map.of(ContainerLabels.OWNER, owner, GuestServices.LABEL, task.toString());
   }
 
   /**
-   * The task that a container stands for by its labels; null if it is none of these. That of a
-   * service is none, whatever its spec or image says.
+   * Returns the task that represents a standalone container with these labels, or null for any
+   * other container. A service's container never counts as standalone, even if its spec or image
+   * sets the label.
    */
   static @Nullable TaskId task(@Nullable Map<String, String> labels) {
     String text =

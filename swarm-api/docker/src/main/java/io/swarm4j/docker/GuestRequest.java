@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A client's request for a container that names networks of the swarm by their ids, in the terms of
- * the node's engine, which has other names for them or does not know them.
+ * Rewrites a client's request to create a standalone container so that the node's engine
+ * understands it. The request refers to swarm networks by their ids, while the engine knows these
+ * networks under other names or not at all.
  */
 final class GuestRequest {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -28,11 +29,12 @@ final class GuestRequest {
   }
 
   /**
-   * Puts the container where a task would be.
+   * Returns the request body with the networks, addresses and DNS servers that a container of the
+   * task would get.
    *
-   * @param networks what the engine has for the task
-   * @param task whose networks are named by their ids, and whose addresses the container gets
-   * @param labels further ones
+   * @param networks the network settings that were prepared for the task
+   * @param task the task that holds the container's addresses. Its spec refers to networks by id
+   * @param labels additional labels for the container
    */
   byte[] on(Attachments networks, TaskContext task, Map<String, String> labels) throws IOException {
     ObjectNode host = body.withObject("/HostConfig");
@@ -55,7 +57,8 @@ final class GuestRequest {
       }
     }
     JsonNode own = host.path("Dns");
-    // The swarm's server leaves other names to the container's own, if it knows of them.
+    // The swarm's DNS server leaves external names to the container's own servers, but only if the
+    // task's spec lists them. Otherwise a container with its own servers is left unchanged.
     ObjectNode all = body.withObject("/Labels");
     boolean known =
         !networks.endpoints().isEmpty() && task.service().task().container().dns() != null;
@@ -76,13 +79,15 @@ final class GuestRequest {
         .anyMatch(each -> each.address().equals(endpoint.address()));
   }
 
-  /** What a client has asked of a place on a network, with the addresses of the swarm. */
+  /** Returns the client's endpoint settings with the addresses that the swarm has assigned. */
   static ObjectNode in(NetworkEndpoint endpoint, JsonNode asked) {
     ObjectNode config = asked instanceof ObjectNode given ? given : JSON.createObjectNode();
     if (config.path("DriverOpts") instanceof ObjectNode options) {
-      options.remove(GuestServices.LABEL); // copied from another container
+      // The client may have copied this task id from another container.
+      options.remove(GuestServices.LABEL);
     }
-    config.remove(List.of("NetworkID", "EndpointID")); // by which the engine would look for it
+    // The engine would use these ids to look up the network.
+    config.remove(List.of("NetworkID", "EndpointID"));
     ObjectNode addresses = config.putObject("IPAMConfig");
     addresses.put("IPv4Address", endpoint.address().toString());
     if (endpoint.ipv6() != null) {

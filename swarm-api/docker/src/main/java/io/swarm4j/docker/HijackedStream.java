@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A hijacked connection to the Engine API, for exec and attach: standard input goes out, and the
- * two outputs come back multiplexed, or raw with a terminal.
+ * An HTTP connection to the engine that has been upgraded to a raw stream, for exec and attach. It
+ * sends standard input, and receives stdout and stderr as multiplexed frames. With a terminal, the
+ * output arrives as plain bytes.
  */
 final class HijackedStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HijackedStream.class);
@@ -30,10 +31,10 @@ final class HijackedStream implements AutoCloseable {
   }
 
   /**
-   * Sends the request and waits until the engine agrees.
+   * Sends a POST request and blocks until the engine has accepted the upgrade.
    *
-   * @param path with the API version
-   * @throws Refused if it does not
+   * @param path the request path, including the API version
+   * @throws Refused if the engine answers with an error status
    */
   static HijackedStream open(EngineAddress engine, String path, String json) throws IOException {
     RawConnection connection = RawConnection.open(engine);
@@ -59,7 +60,7 @@ final class HijackedStream implements AutoCloseable {
     }
   }
 
-  /** The engine has answered something else. */
+  /** Thrown when the engine answers the upgrade request with an error status. */
   static final class Refused extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -86,7 +87,10 @@ final class HijackedStream implements AutoCloseable {
     }
   }
 
-  /** Sends all of the input and its end, as far as it is wanted. */
+  /**
+   * Copies the input to the engine and then signals the end of the input. Copying stops silently if
+   * the connection is closed first.
+   */
   void send(InputStream input) {
     try {
       copy(input);
@@ -96,7 +100,10 @@ final class HijackedStream implements AutoCloseable {
     }
   }
 
-  /** Sends all of the input, as far as it is wanted; the other side does not see its end. */
+  /**
+   * Copies the input to the engine without signalling the end of the input. Copying stops silently
+   * if the connection is closed first.
+   */
   void sendOpenEnded(InputStream input) {
     try {
       copy(input);
@@ -114,7 +121,10 @@ final class HijackedStream implements AutoCloseable {
     }
   }
 
-  /** Hands out what comes until the end. */
+  /**
+   * Copies the engine's output to stdout and stderr of {@code streams}, and blocks until the output
+   * ends.
+   */
   void receive(boolean terminal, ExecStreams streams) throws IOException {
     if (terminal) {
       byte[] some = new byte[CHUNK_BYTES];

@@ -11,15 +11,24 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs a check of the host soon after each change, but at most once a period. While changes may go
- * untold it runs in each period, and otherwise once a minute. Belongs to its loop, but for {@link
- * #changed}.
+ * Schedules a check of the host's network configuration soon after each change, but at most once
+ * per period.
+ *
+ * <p>While change notifications are unavailable, the check runs in every period. Otherwise it also
+ * runs once a minute when nothing has changed. This class is confined to its loop, except for
+ * {@link #changed}.
  */
 final class HostCheckTimer {
-  /** For what no monitor tells, such as a chain's policy or the first use of legacy iptables. */
+  /**
+   * The interval of checks while no change is reported. These checks find changes that no monitor
+   * reports, such as a new chain policy or the first use of legacy iptables.
+   */
   static final Duration SLOW_POLL = Duration.ofMinutes(1);
 
-  /** Changes come in groups, as in the reload of a firewall. */
+  /**
+   * The delay between a change and the check. Changes often come in bursts, for example when a
+   * firewall is reloaded.
+   */
   static final Duration SETTLING = Duration.ofMillis(250);
 
   private final Loop loop;
@@ -32,10 +41,11 @@ final class HostCheckTimer {
   private boolean running;
 
   /**
-   * Checks nothing before the first change.
+   * Creates a timer, which runs no check until {@link #changed} is first called.
    *
-   * @param listening whether each change from now on will be told; its end is told as a change
-   * @param check is repeated if it fails
+   * @param listening returns whether all changes are currently being reported. When reporting
+   *     stops, {@link #changed} must be called
+   * @param check the check to run, which is repeated if it fails
    */
   HostCheckTimer(
       Loop loop,
@@ -49,7 +59,10 @@ final class HostCheckTimer {
     this.earliest = MonotonicTime.now(loop);
   }
 
-  /** Something may have changed. Any thread. */
+  /**
+   * Requests a check because the host's configuration may have changed. This method may be called
+   * from any thread.
+   */
   void changed() {
     if (!pending.getAndSet(true)) {
       loop.execute(this::plan);
@@ -68,7 +81,8 @@ final class HostCheckTimer {
   private void run() {
     running = true;
     pending.set(false);
-    boolean told = listening.getAsBoolean(); // first: a change before that is left to this check
+    // Read this before the check runs, so that the check covers any change that was not reported.
+    boolean told = listening.getAsBoolean();
     var unused =
         CompletableFuture.completedFuture(null)
             .thenCompose(now -> check.get())

@@ -18,16 +18,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subnets that a node's host uses beside the swarm, its routes and the networks of its engine,
- * and their conflicts with networks of the swarm. Thread-safe.
+ * Tracks the subnets that a node's host uses outside the swarm, and reports their overlaps with the
+ * swarm's networks. The subnets come from the host's routes and the engine's own networks. This
+ * class is thread-safe.
  */
 final class HostSubnets {
   private static final Logger LOG = LoggerFactory.getLogger(HostSubnets.class);
 
-  /** Wider routes stand in for a default route, as the two halves of a VPN do. */
+  /**
+   * The shortest prefix length of a route that is tracked. Wider routes act as a default route,
+   * like the two /1 routes that a VPN installs.
+   */
   private static final int WIDEST = 8;
 
-  /** A router may have a million routes. */
+  /**
+   * The maximum number of routes, and of addresses, that are tracked. A host that is a router may
+   * have a million routes.
+   */
   private static final int MAX_COUNT = 256;
 
   private static final List<Subnet> PRIVATE =
@@ -46,7 +53,10 @@ final class HostSubnets {
     states = newest;
   }
 
-  /** The host has these routes now. */
+  /**
+   * Replaces the tracked routes with the host's current routes. If there are too many, private and
+   * wide routes are preferred.
+   */
   void routes(List<Subnet> found) {
     List<Subnet> kept =
         found.stream()
@@ -63,7 +73,7 @@ final class HostSubnets {
     }
   }
 
-  /** The host has these addresses now. */
+  /** Replaces the tracked addresses with the host's current addresses. */
   synchronized void addresses(List<Ip> found) {
     addresses =
         found.stream()
@@ -75,16 +85,21 @@ final class HostSubnets {
   }
 
   /**
-   * The engine has these subnets now, each with the name of its network.
+   * Replaces the tracked subnets of the engine's own networks.
    *
-   * @param ofBridges those of them that are on the host alone
+   * @param found the subnets, each mapped to the name of its network
+   * @param ofBridges the subnets among {@code found} that belong to bridge networks, and so exist
+   *     only on this host
    */
   synchronized void engineNetworks(Map<Subnet, String> found, Collection<Subnet> ofBridges) {
     engineNetworks = found;
     bridges = List.copyOf(ofBridges);
   }
 
-  /** Adds the subnets and their conflicts to what the node says of itself. */
+  /**
+   * Returns the node's description with the host's subnets added, and with a status message about
+   * any overlap with a swarm network.
+   */
   synchronized NodeDescription complete(NodeDescription description) {
     List<Subnet> all =
         Stream.concat(engineNetworks.keySet().stream(), routes.stream()).distinct().toList();

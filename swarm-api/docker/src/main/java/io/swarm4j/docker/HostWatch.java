@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows what others do to the rules, routes and addresses of a node's host: puts the swarm's own
- * back in place, and keeps {@link HostSubnets} current. Thread-safe.
+ * Watches for changes that other programs make to the firewall rules, routes and addresses of a
+ * node's host. It restores the swarm's own rules when they are removed, and keeps {@link
+ * HostSubnets} up to date. This class is thread-safe.
  */
 final class HostWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
@@ -40,10 +41,12 @@ final class HostWatch implements AutoCloseable {
   private volatile int routeCount;
 
   /**
-   * Reads the routes and addresses for the first time. Blocks.
+   * Creates the watch, and blocks while it reads the host's routes and addresses for the first
+   * time.
    *
-   * @param enter takes a thread into the namespace of the host
-   * @param checkDataPath runs on such a thread when addresses may have changed
+   * @param enter moves the calling thread into the host's network namespace
+   * @param checkDataPath runs on a thread in that namespace whenever the host's addresses may have
+   *     changed
    */
   HostWatch(
       NetworkNamespace host,
@@ -65,7 +68,8 @@ final class HostWatch implements AutoCloseable {
     routes =
         new HostCheckTimer(
             loop,
-            () -> ROUTES_PERIOD.plusMillis(routeCount), // a router may have a million
+            // Wait longer if there are many routes. A router may have a million.
+            () -> ROUTES_PERIOD.plusMillis(routeCount),
             ip::isListening,
             () -> {
               checkDataPath.run();
@@ -80,7 +84,10 @@ final class HostWatch implements AutoCloseable {
     loop.schedule(ROUTES_PERIOD, this::routesChanged);
   }
 
-  /** The node has another address, though its host may have the same. */
+  /**
+   * Rechecks the data path because the node's advertised address has changed, which can happen
+   * without any change on the host.
+   */
   void moved() {
     loop.execute(checkDataPath);
   }
@@ -94,7 +101,10 @@ final class HostWatch implements AutoCloseable {
     return nft.isListening() && ip.isListening() && !usesLegacyIptables();
   }
 
-  /** The kernel does not tell of changes to those. */
+  /**
+   * Returns whether the host has a legacy iptables filter table. The kernel sends no notifications
+   * for changes to legacy tables, so they must be polled.
+   */
   private static boolean usesLegacyIptables() {
     try {
       return Files.exists(LEGACY_TABLES)

@@ -28,21 +28,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Containers of a Docker Engine on overlays that the Linux kernel carries: runtime and data plane
- * of one node. Needs root on the engine's own machine.
+ * Provides both the runtime and the data plane of a node whose tasks are Docker containers on
+ * overlay networks in the Linux kernel. The node must run as root on the same machine as the
+ * engine.
  *
  * <pre>{@code
  * Swarm.builder().runtime("m1", KernelDocker.on(EngineAddress.LOCAL, Ip.parse("192.168.0.1")))
  * }</pre>
  *
- * <p>A node that was halted can join again with the same object: it takes over the containers, and
- * brings what it finds in the kernel up to date.
+ * <p>A halted node can rejoin with the same {@code KernelDocker} object. It then adopts its
+ * containers and updates the network configuration that it finds in the kernel. See {@code
+ * docs/kernel-networking.md} in the manual.
  */
 public final class KernelDocker implements RuntimeFactory, NodeNetwork {
-  /** Label of the networks that an engine has for those of the swarm. */
+  /** The label of the engine's networks that represent the swarm's overlay networks. */
   public static final String NETWORK_LABEL = "io.swarm4j";
 
-  /** How their names begin. */
+  /** The name prefix of the engine's networks that represent the swarm's overlay networks. */
   public static final String NETWORK_PREFIX = "swarm4j-";
 
   private final EngineAddress engine;
@@ -62,54 +64,71 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     this.enter = enter;
   }
 
-  /** The name of the network that an engine has for one of the swarm. */
+  /** Returns the name of the engine's network that represents a swarm network. */
   public static String engineNetwork(NetworkId network) {
     return NETWORK_PREFIX + network;
   }
 
-  /** The link-layer address of the container that has an IPv4 address on such a network. */
+  /**
+   * Returns the MAC address of the container that has the given IPv4 address on an overlay network.
+   */
   public static String linkAddress(Ip address) {
     return KernelPlane.linkAddress(address);
   }
 
-  /** On this machine, for a node that is a process: at that node's addresses, as they change. */
+  /**
+   * Returns a factory for a {@code SwarmNode} whose engine runs on this machine. The data plane
+   * uses the node's own address and follows changes to it. For a node of an embedded swarm, use
+   * {@link #on(EngineAddress, Ip)}.
+   */
   public static KernelDocker on(EngineAddress engine) {
     return new KernelDocker(engine, null, NetworkNamespace.OWN, () -> {});
   }
 
   /**
-   * On this machine.
+   * Returns a factory for a node whose engine runs on this machine and whose overlay traffic uses
+   * the given address.
    *
-   * @param address the machine's address on the network between the nodes; it may be translated
+   * @param address the address at which other nodes reach this machine. It may be an address that
+   *     NAT forwards to the machine
    */
   public static KernelDocker on(EngineAddress engine, Ip address) {
     return new KernelDocker(engine, address, NetworkNamespace.OWN, () -> {});
   }
 
   /**
-   * On an engine that lives in a network namespace of its own.
+   * Returns a factory for a node whose engine runs in a separate network namespace.
    *
-   * @param enter takes the calling thread into that namespace
+   * @param enter moves the calling thread into that namespace
    */
   public static KernelDocker in(
       NetworkNamespace namespace, Runnable enter, EngineAddress engine, Ip address) {
     return new KernelDocker(engine, address, namespace, enter);
   }
 
-  /** As {@link DockerRuntime.Builder#swarmSocket}; before the node starts. */
+  /**
+   * Sets the socket that tasks get when they mount the engine's socket, as {@link
+   * DockerRuntime.Builder#swarmSocket} does. Call this method before the node starts.
+   */
   public KernelDocker swarmSocket(@Nullable SwarmSocket inItsPlace) {
     return options(containers -> containers.swarmSocket(inItsPlace));
   }
 
-  /** As {@link DockerRuntime.Builder#pull}; before the node starts. */
+  /**
+   * Sets when images are pulled from their registry. The default is {@link PullPolicy#MISSING}.
+   * Call this method before the node starts.
+   */
   public KernelDocker pull(PullPolicy policy) {
     return options(containers -> containers.pull(policy));
   }
 
   /**
-   * Sets options of the node's {@link DockerRuntime}, such as its admission policy, registry logins
-   * or log rotation; before the node starts. Calls add up. {@link DockerRuntime.Builder#networking}
-   * has no effect, because the kernel's data plane takes its place.
+   * Sets options of the node's {@link DockerRuntime}, such as its admission policy, registry
+   * credentials or log rotation. Call this method before the node starts. If it is called several
+   * times, the setters are applied in order.
+   *
+   * <p>{@link DockerRuntime.Builder#networking} has no effect here, because the kernel data plane
+   * replaces it.
    */
   public KernelDocker options(Consumer<DockerRuntime.Builder> setter) {
     settings.add(Objects.requireNonNull(setter, "setter"));
@@ -133,8 +152,9 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   /**
-   * Lets go of the engine and of the kernel, as the death of this process would: containers keep
-   * running, and traffic is routed as before. Whatever ends the node later finds nothing to end.
+   * Disconnects from the engine and stops managing the kernel's configuration, as if this process
+   * had died. The containers keep running, and traffic is routed as before. Closing the node
+   * afterwards removes nothing.
    */
   public void detach() {
     KernelPlaneSession open = session;

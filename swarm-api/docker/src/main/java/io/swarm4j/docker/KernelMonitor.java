@@ -17,30 +17,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A child process that prints the changes of a host's kernel. If it ends, or prints more than is
- * worth reading, it is started again after a pause. Thread-safe.
+ * Runs a child process, such as {@code ip monitor}, that prints changes to the host's network
+ * configuration, and notifies a listener of each change. If the process exits or prints too much,
+ * it is restarted after a pause. This class is thread-safe.
  *
- * <p>The kernel kills the child when the thread that started it ends, so it does not outlive a node
- * that is killed.
+ * <p>The kernel kills the child process when the thread that started it exits, so the child does
+ * not outlive a node that is killed.
  */
 final class KernelMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KernelMonitor.class);
 
   static final Duration RESTART_DELAY = Duration.ofMinutes(1);
 
-  /** More lines than this in a {@link #BURST} cost more than polling does. */
+  /**
+   * The maximum number of lines within one {@link #BURST}. Above this rate, polling is cheaper than
+   * reading the monitor's output.
+   */
   private static final int MAX_LINES = 2000;
 
   private static final Duration BURST = Duration.ofSeconds(10);
 
-  /** Neither program says when it has subscribed. */
+  /**
+   * How long after its start the child process is assumed to be listening. Neither {@code nft} nor
+   * {@code ip} reports when it has subscribed to changes.
+   */
   private static final Duration STARTUP = Duration.ofSeconds(3);
 
-  /** What the node itself does to its tables as services change. */
+  /** Matches the rule changes that the node makes to its own tables when services change. */
   static final Pattern IGNORED_RULES =
       Pattern.compile("add rule \\w+ swarm4j\\w* |delete rule \\w+ swarm4j turns_");
 
-  /** What concerns the interface of a container, by the names that Docker gives them. */
+  /**
+   * Matches the changes to containers' network interfaces, which are recognized by the veth names
+   * that Docker generates.
+   */
   static final Pattern IGNORED_ROUTES = Pattern.compile(".*\\bveth[0-9a-f]{7}\\b");
 
   private final List<String> command;
@@ -55,10 +65,10 @@ final class KernelMonitor implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Runs nothing before {@link #start}.
+   * Creates a monitor, which runs nothing until {@link #start} is called.
    *
-   * @param ignored how the lines begin that are of no importance
-   * @param loop for its timers
+   * @param ignored matches the beginning of output lines that do not count as changes
+   * @param loop the loop that runs the monitor's timers
    */
   KernelMonitor(List<String> command, Pattern ignored, Time time, String thread, Loop loop) {
     this.command = command;
@@ -69,15 +79,22 @@ final class KernelMonitor implements AutoCloseable {
   }
 
   /**
-   * Of nftables, and so of iptables unless that has the legacy back end. A table that goes is told
-   * by its rules; a monitor of everything crashes at that in nftables 1.0.6.
+   * Returns a monitor for nftables rules, which include iptables rules unless iptables uses its
+   * legacy backend.
+   *
+   * <p>Only rules are monitored, because a monitor for all objects crashes in nftables 1.0.6 when a
+   * table is deleted. The deletion of a table is still noticed through its rules.
    */
   static KernelMonitor ofRules(NetworkNamespace host, Time time, String name, Loop loop) {
     List<String> command = in(host, "nft monitor rules");
     return new KernelMonitor(command, IGNORED_RULES, time, name + "-nft", loop);
   }
 
-  /** With links, because a link that goes down takes its routes of IPv4 along without notice. */
+  /**
+   * Returns a monitor for the host's links, addresses, routes and routing rules. Links are included
+   * because the kernel removes the IPv4 routes of a link that goes down without a route
+   * notification.
+   */
   static KernelMonitor ofRoutes(NetworkNamespace host, Time time, String name, Loop loop) {
     List<String> command = in(host, "ip -o monitor link address route rule");
     return new KernelMonitor(command, IGNORED_ROUTES, time, name + "-ip", loop);
@@ -92,13 +109,16 @@ final class KernelMonitor implements AutoCloseable {
     return command;
   }
 
-  /** Runs {@code onChange} on any thread after each change, and when the listening has ended. */
+  /**
+   * Starts the child process. {@code onChange} runs on an arbitrary thread after each change, and
+   * also when the child process has stopped.
+   */
   void start(Runnable onChange) {
     changed = onChange;
     launch();
   }
 
-  /** Whether each change from now on will be told. */
+  /** Returns whether the child process is running and will report all further changes. */
   synchronized boolean isListening() {
     return listening;
   }
@@ -138,7 +158,10 @@ final class KernelMonitor implements AutoCloseable {
     listening |= child.equals(process);
   }
 
-  /** A complaint about lost events is a line like any other. */
+  /**
+   * Reads the child's output until it ends or exceeds the rate limit. A warning about lost events
+   * needs no special handling, because it triggers a check like any other line.
+   */
   private void read(Process child) throws IOException {
     try (BufferedReader lines = child.inputReader(ISO_8859_1)) {
       MonotonicTime since = MonotonicTime.now(loop);

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a name server listening on the bridges of a node's overlays. An address that cannot be
- * opened, as when another program of the host has the port, is tried again. Thread-safe.
+ * Keeps the node's DNS server listening on the bridge address of each overlay network. If an
+ * address cannot be bound, for example because another program uses the port, it is retried every
+ * second. This class is thread-safe.
  */
 final class KernelNameSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KernelNameSockets.class);
@@ -29,7 +30,7 @@ final class KernelNameSockets implements AutoCloseable {
   private Map<InetSocketAddress, List<NetworkId>> wanted = Map.of();
   private boolean retrying;
 
-  /** What could not be opened at the last try, and why. */
+  /** The addresses that could not be bound in the last attempt, each with its error message. */
   private volatile Map<InetSocketAddress, String> closed = Map.of();
 
   KernelNameSockets(DnsServer server, Loop loop) {
@@ -37,7 +38,9 @@ final class KernelNameSockets implements AutoCloseable {
     this.loop = loop;
   }
 
-  /** On these overlays and on no others. On the loop. */
+  /**
+   * Makes the server listen on exactly the given overlays. This method must be called on the loop.
+   */
   void listenOn(Map<NetworkId, Overlay> overlays) {
     Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();
     overlays.forEach(
@@ -78,7 +81,7 @@ final class KernelNameSockets implements AutoCloseable {
     listen();
   }
 
-  /** The addresses that are not open. */
+  /** Returns a finding for each address on which the DNS server could not listen. */
   List<Difference> differences() {
     List<Difference> found = new ArrayList<>();
     closed.forEach(
@@ -86,7 +89,7 @@ final class KernelNameSockets implements AutoCloseable {
     return found;
   }
 
-  /** Ends the server. */
+  /** Stops the DNS server. */
   @Override
   public void close() {
     server.close();

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings containers onto the overlays of a {@link KernelNode}: one bridge network of the engine for
- * each, on the bridge that the data plane has made, as long as a task is on it.
+ * Connects containers to the overlay networks of a {@link KernelNode}. For each overlay that a task
+ * uses, this class creates a bridge network in the engine on top of the data plane's bridge. It
+ * removes that network when the last task has left.
  */
 final class KernelNetworking implements ContainerNetworking {
   private static final Logger LOG = LoggerFactory.getLogger(KernelNetworking.class);
@@ -51,11 +52,12 @@ final class KernelNetworking implements ContainerNetworking {
   private final Set<String> unused = new TreeSet<>();
 
   /**
-   * Makes networks on an engine.
+   * Creates the networking for the containers of one engine.
    *
-   * @param engine the connection of the runtime whose containers come onto them
+   * @param engine the connection of the runtime that owns the containers
+   * @param enter moves the calling thread into the host's network namespace, where sockets to
+   *     containers must be opened
    */
-  /** Makes its sockets where {@code enter} takes a thread: in the host's network namespace. */
   KernelNetworking(
       EngineConnection engine,
       CompletableFuture<KernelNode> node,
@@ -90,7 +92,9 @@ final class KernelNetworking implements ContainerNetworking {
                 name,
                 attachment.address(),
                 ipv6,
-                List.of(), // which the engine would answer by one task, and not by the service
+                // No aliases are set, because the engine would resolve them to this one task
+                // instead of the service.
+                List.of(),
                 KernelPlane.linkAddress(attachment.address())));
         nameservers.add(overlay.address().toString());
       }
@@ -102,7 +106,11 @@ final class KernelNetworking implements ContainerNetworking {
         endpoints.get(0).network(), endpoints, nameservers.subList(0, 1), Map.of(), List.of());
   }
 
-  /** The data plane does not reach the engine's own bridge, so the engine publishes ports there. */
+  /**
+   * Returns the settings for a task on one of the engine's predefined networks. On the default
+   * bridge, the engine itself publishes the host-mode ports, because the data plane cannot reach
+   * that bridge.
+   */
   @Override
   public Attachments attachLocally(TaskContext task, String network) {
     refuseForScope(task, network);
@@ -137,7 +145,7 @@ final class KernelNetworking implements ContainerNetworking {
 
   private synchronized void provide(TaskId task, String name, Overlay overlay, int mtu) {
     used.computeIfAbsent(task, id -> new TreeSet<>()).add(name);
-    removeUnused(); // one of them may still have this subnet
+    removeUnused(); // An unused network may still occupy this subnet.
     try {
       if (networks.provide(name, overlay, mtu)) {
         await(node.thenCompose(KernelNode::restoreBridges), "the bridge of " + name);
@@ -167,10 +175,11 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   /**
-   * In place of {@link #adopted} for the task of a container that was connected to its network
-   * later.
+   * Registers a standalone container that was connected to the task's network after its creation.
+   * This is called instead of {@link #adopted} for such a container.
    *
-   * @return completes once the container finds services there, if it runs
+   * @return a stage that completes once the container can resolve and reach services, or
+   *     immediately if the container is not running
    */
   synchronized CompletionStage<Void> joined(
       TaskId task, long pid, Set<String> names, @Nullable Ip server) {
@@ -181,10 +190,14 @@ final class KernelNetworking implements ContainerNetworking {
             present -> present.joined(task, NetworkNamespace.ofProcess(pid), server));
   }
 
-  /** The engine has other networks, and with them other rules in the firewall. Blocks. */
+  /**
+   * Restores the overlay bridges and refreshes the list of the engine's own subnets. This is called
+   * when the engine's networks, and with them its firewall rules, may have changed. This method
+   * blocks.
+   */
   void networksChanged() {
     node.thenAccept(KernelNode::restoreBridges);
-    synchronized (survey) { // so that no older answer replaces a newer one
+    synchronized (survey) { // The lock keeps an older listing from replacing a newer one.
       try {
         host.engineNetworks(
             networks.foreignSubnets(any -> true),
@@ -195,24 +208,34 @@ final class KernelNetworking implements ContainerNetworking {
     }
   }
 
-  /** See {@link KernelNode#starting}. Blocks. */
+  /**
+   * Prepares a starting standalone container so that its first DNS queries reach the node, and
+   * returns whether that succeeded. This method blocks. See {@link KernelNode#starting}.
+   */
   boolean starting(TaskId task, long pid, boolean asksEngine) {
     return node.isDone() && node.join().starting(task, NetworkNamespace.ofProcess(pid), asksEngine);
   }
 
-  /** See {@link KernelNode#proxied}. */
+  /**
+   * Notifies the data plane of the container ports that the engine publishes, so that the engine's
+   * proxy can reach them. See {@link KernelNode#proxied}.
+   */
   void proxied(TaskId task, Set<Integer> ports) {
     node.thenAccept(present -> present.proxied(task, ports));
   }
 
-  /** Takes the calling thread, one of the runtime's own, to where the containers are reached. */
+  /**
+   * Moves the calling thread into the host's network namespace, from which containers are
+   * reachable. Only the runtime's own threads may call this method.
+   */
   void enterHost() {
     enter.run();
   }
 
   /**
-   * The address from which this process reaches a container on an overlay; null if it is on none.
-   * The host tells that also while the swarm's state is not known.
+   * Returns the host's address on the overlay that contains the container's address, or null if
+   * there is no such overlay. The address is read from the host's interfaces, so this also works
+   * while the swarm's state is unknown.
    */
   static @Nullable InetAddress sourceFor(Ip container) throws SocketException {
     return NetworkInterface.networkInterfaces()
@@ -229,7 +252,10 @@ final class KernelNetworking implements ContainerNetworking {
         .orElse(null);
   }
 
-  /** Comes before a container that may keep running loses the networks of a task. Blocks. */
+  /**
+   * Removes a task's configuration from the network namespace of a container that may keep running.
+   * Call this method before the container is disconnected from the task's networks. It blocks.
+   */
   void leaving(TaskId task) {
     await(node.thenCompose(present -> present.left(task)), "the way out of its networks");
   }
@@ -241,7 +267,10 @@ final class KernelNetworking implements ContainerNetworking {
     removeUnused();
   }
 
-  /** Removes the networks that a previous incarnation left without a container. Blocks. */
+  /**
+   * Removes the swarm's networks on the engine that a previous run of the node left without a
+   * container. This method blocks.
+   */
   synchronized void removeAbandoned() {
     unused.addAll(networks.empty());
     removeUnused();
@@ -249,7 +278,8 @@ final class KernelNetworking implements ContainerNetworking {
 
   private void removeUnused() {
     used.values().forEach(unused::removeAll);
-    if (unused.removeIf(networks::remove)) { // what stays is tried with the next task
+    // A network that cannot be removed is retried when the next task is attached or detached.
+    if (unused.removeIf(networks::remove)) {
       node.thenAccept(KernelNode::restoreBridges);
     }
   }

@@ -43,7 +43,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resources of a {@link KernelDocker} between the start of its node and its stop. Thread-safe.
+ * Owns everything that a {@link KernelDocker} creates between the start and the stop of its node.
+ * That includes the Docker runtime, the kernel data plane, the DNS server, the data path probes and
+ * the watch on the host.
+ *
+ * <p>A session starts in two phases. The constructor creates the runtime and the data plane, and
+ * {@link #begin} starts following the swarm's state once the node's id is known. Operations that
+ * need the state wait for the second phase. A session ends with {@link #leave}, which removes the
+ * kernel's configuration, or with {@link #detach}, which keeps traffic flowing.
+ *
+ * <p>This class is thread-safe. State changes are processed on the session's network loop, and the
+ * kernel is configured on a separate loop.
  */
 final class KernelPlaneSession {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
@@ -91,7 +101,10 @@ final class KernelPlaneSession {
     }
   }
 
-  /** Docker does that at its start, Podman only for a container on a bridge of its own. */
+  /**
+   * Enables IPv4 forwarding on the host, which published ports need. Docker does this when it
+   * starts, but Podman does it only for a container on one of its own bridges.
+   */
   private void enableForwarding() {
     enter.run();
     try {
@@ -105,7 +118,10 @@ final class KernelPlaneSession {
     return runtime;
   }
 
-  /** Adds to what the runtime says of the node. */
+  /**
+   * Returns the runtime's description of the node with the host's subnets, the data path address
+   * and any network problems added.
+   */
   NodeDescription describe(NodeDescription description) {
     NodeDescription all = hostSubnets.complete(description);
     String trouble = probes == null ? "" : probes().trouble();
@@ -114,7 +130,7 @@ final class KernelPlaneSession {
         .withTrouble(all.trouble() + between + trouble);
   }
 
-  /** Other nodes send to another address from now on. */
+  /** Changes the address to which other nodes send overlay traffic for this node. */
   void moveTo(Ip address) {
     path.moveTo(address);
     host.moved();
@@ -124,14 +140,17 @@ final class KernelPlaneSession {
     return Objects.requireNonNull(probes, "the node has not begun");
   }
 
-  /** Removes all that was made, once the runtime has ended. */
+  /**
+   * Ends the session and removes its configuration from the kernel. The runtime must have been
+   * closed first.
+   */
   void leave() {
-    unfollow(); // so that what is removed is not made again
+    unfollow(); // Stop following changes first, so that the removed configuration is not restored.
     plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
     plane.close();
   }
 
-  /** Ends, and leaves all that was made as it is. */
+  /** Ends the session, and leaves the containers and the kernel's configuration in place. */
   void detach() {
     runtime.detach();
     unfollow();
@@ -210,7 +229,10 @@ final class KernelPlaneSession {
     return plane.unsupported(spec);
   }
 
-  /** What differs, or differed, of the kernel and of the name server. */
+  /**
+   * Returns the problems of the kernel's configuration, the data path, the DNS server and the
+   * published ports. With {@code repair}, the result includes the differences that were repaired.
+   */
   CompletionStage<List<Difference>> diagnose(boolean repair) {
     return node.thenCompose(made -> diagnose(made, repair))
         .thenApply(
@@ -228,7 +250,10 @@ final class KernelPlaneSession {
             });
   }
 
-  /** The data path is tried last, since a repair may open it. */
+  /**
+   * Diagnoses the kernel's configuration and then probes the data path. The probes come last,
+   * because a repair may unblock the path.
+   */
   private CompletionStage<List<Difference>> diagnose(KernelNode made, boolean repair) {
     CompletableFuture<List<Difference>> hindered = new CompletableFuture<>();
     loop.schedule(

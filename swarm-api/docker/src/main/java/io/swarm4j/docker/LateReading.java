@@ -2,7 +2,10 @@ package io.swarm4j.docker;
 
 import org.jspecify.annotations.Nullable;
 
-/** A reading of logs that may be closed before there is anything to read. Thread-safe. */
+/**
+ * A handle for a log reading that may begin later, once the container has started. The handle can
+ * be closed before the reading begins. This class is thread-safe.
+ */
 final class LateReading implements AutoCloseable {
   private @Nullable ContainerLogReading reading;
   private boolean closed;
@@ -22,7 +25,8 @@ final class LateReading implements AutoCloseable {
       open = reading;
     }
     if (open != null) {
-      open.close(); // which may wait for a line that is handed on
+      // This is called outside the lock, because it may wait for a line that is being delivered.
+      open.close();
     }
   }
 }

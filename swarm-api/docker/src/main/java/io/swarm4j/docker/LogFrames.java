@@ -7,10 +7,15 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What the engine sends of a log, as lines with their time. */
+/**
+ * Base class for log streams from the engine, which assembles the received frames into timestamped
+ * lines.
+ */
 abstract class LogFrames extends EngineStream<Frame> {
   /**
-   * Also the lock of its lines: the thread that closes the stream must not wait for their reader.
+   * The incomplete line of each stream. This map, rather than the stream object, is also the lock
+   * under which lines are delivered, so that a thread that closes the stream does not wait for a
+   * slow reader.
    */
   private final Map<Stream, LogPieces> unfinished = new EnumMap<>(Stream.class);
 
@@ -21,15 +26,21 @@ abstract class LogFrames extends EngineStream<Frame> {
     this.podman = podman;
   }
 
-  /** A line that was put together. */
+  /** A complete log line with its timestamp. */
   record Line(Instant at, Stream stream, byte[] bytes) {}
 
   abstract void line(Line line);
 
-  /** Called after bytes that may be the end of a line, unless more of it follow soon. */
+  /**
+   * Called when the bytes received so far may complete a long line that has no terminator. The line
+   * is complete if no more bytes follow soon.
+   */
   void mayBeAtLineEnd() {}
 
-  /** The output of a terminal has one stream, and no frames. */
+  /**
+   * Adds a frame to the current line of its stream. The output of a terminal has no separate
+   * streams and is treated as stdout.
+   */
   @Override
   public final void onNext(Frame frame) {
     Stream stream = frame.getStreamType() == StreamType.STDERR ? Stream.STDERR : Stream.STDOUT;
@@ -50,14 +61,17 @@ abstract class LogFrames extends EngineStream<Frame> {
     }
   }
 
-  /** Ends the lines that may be at their end. */
+  /**
+   * Delivers the long lines that may be complete without a terminator. This is called when no more
+   * bytes have followed.
+   */
   final void endLines() {
     synchronized (unfinished) {
       unfinished.values().stream().filter(LogPieces::mayBeAtLineEnd).forEach(LogPieces::finish);
     }
   }
 
-  /** What has no line end yet will never get one. */
+  /** Delivers all incomplete lines, because the stream has ended. */
   final void finishLines() {
     synchronized (unfinished) {
       ofPodman.values().forEach(PodmanLines::flush);

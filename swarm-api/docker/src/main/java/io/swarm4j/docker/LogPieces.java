@@ -11,10 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Puts the lines of one stream of a log together from bytes that come cut anywhere, as the library
- * hands them on. Each line begins with its time. The engine keeps a line that is longer than 16 KiB
- * in pieces, each with a time of its own: here they become one again. Only the last piece has a
- * line end and, with the log driver {@code local}, not even that one.
+ * Assembles the lines of one log stream from the byte chunks that docker-java delivers, which may
+ * be cut at any position. Each line starts with a timestamp.
+ *
+ * <p>The engine stores a line that is longer than 16 KiB in pieces, each with its own timestamp,
+ * and this class joins them again. Only the last piece ends with a line terminator. With the {@code
+ * local} log driver, even that terminator is missing.
  */
 final class LogPieces {
   private static final int MAX_PIECE = 16 * 1024;
@@ -30,9 +32,9 @@ final class LogPieces {
   private boolean goesOn;
 
   /**
-   * At the begin of a line.
+   * Creates an assembler that is positioned at the start of a line.
    *
-   * @param lines gets each of them with its time
+   * @param lines receives each complete line with its timestamp
    */
   LogPieces(BiConsumer<Instant, byte[]> lines) {
     this.splitter = new LineSplitter(line -> lines.accept(at, line));
@@ -54,7 +56,10 @@ final class LogPieces {
     return endTime() && next == ' ' ? from + 1 : from;
   }
 
-  /** What is no time belongs to the line, which is as old as the one before. */
+  /**
+   * Parses the collected bytes as a timestamp, and returns whether they were one. If not, they
+   * become part of the line, which keeps the timestamp of the previous line.
+   */
   private boolean endTime() {
     byte[] text = time.toByteArray();
     time.reset();
@@ -107,14 +112,15 @@ final class LogPieces {
   }
 
   /**
-   * Whether bytes of a long line have come of which only silence tells that they are its end: the
-   * last piece, whose line end the driver {@code local} leaves out.
+   * Returns whether the bytes received so far may be the last piece of a long line. The {@code
+   * local} log driver omits that piece's terminator, so only a pause in the stream shows that the
+   * line is complete.
    */
   boolean mayBeAtLineEnd() {
     return goesOn && timed;
   }
 
-  /** What has no line end yet will never get one. */
+  /** Delivers the incomplete line, if there is one, because no terminator will follow. */
   void finish() {
     if (!timed && time.size() > 0) {
       endTime();

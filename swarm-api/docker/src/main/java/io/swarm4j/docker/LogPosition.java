@@ -10,24 +10,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a log was read, so that it can be read on from there without loss or repetition: the
- * lines of one stream come in the order of their times, those of both together nearly so. For one
- * thread at a time.
+ * Tracks how far a log has been read, so that reading can resume after a reconnect without losing
+ * or repeating lines.
+ *
+ * <p>This relies on the lines of each stream being ordered by timestamp, and on stdout and stderr
+ * together being nearly ordered. Only one thread may use an instance at a time.
  */
 final class LogPosition {
-  /** How much earlier than a line before it a line of the other stream may have been written. */
+  /**
+   * How far out of order the lines of stdout and stderr may be relative to each other. Reading
+   * resumes this long before the latest line.
+   */
   private static final Duration DISORDER = Duration.ofSeconds(2);
 
   private final Map<Stream, Mark> marks = new EnumMap<>(Stream.class);
   private @Nullable Instant first;
 
-  /** Whether the log is read again, and has not yet come to where the first reading began. */
+  /**
+   * Whether the log is being read again and has not yet reached the point at which the first read
+   * started.
+   */
   private boolean beforeFirst;
 
-  /** The last line of one stream. */
+  /** The position of the last line that was read from one stream. */
   private static final class Mark {
     private Instant at = Instant.MIN;
-    private int lines; // of that time
+    private int lines; // The number of lines that were read with this timestamp.
     private int toSkip;
     private boolean again;
 
@@ -36,7 +44,10 @@ final class LogPosition {
       toSkip = lines;
     }
 
-    /** Until the first new line comes; from then on a clock may go back. */
+    /**
+     * Returns whether a line with this timestamp was already read before the rewind. After the
+     * first new line, this always returns false, so that no line is lost if the clock goes back.
+     */
     boolean hasPassed(Instant time) {
       return again && (time.isBefore(at) || (time.equals(at) && toSkip-- > 0));
     }
@@ -48,12 +59,18 @@ final class LogPosition {
     }
   }
 
-  /** What was written before is not wanted, though nothing was read yet. */
+  /**
+   * Sets the start of the reading before any line has been read, so that a resumed read skips
+   * earlier lines.
+   */
   void startAt(Instant time) {
     first = time;
   }
 
-  /** From when on the log is to be read again; empty if from where it was the first time. */
+  /**
+   * Prepares for reading the log again, and returns the time from which to read. The result is
+   * empty if there is no position yet, in which case the original request must be repeated.
+   */
   Optional<Instant> rewind() {
     beforeFirst = true;
     marks.values().forEach(Mark::rewind);
@@ -64,7 +81,10 @@ final class LogPosition {
         .or(() -> Optional.ofNullable(first));
   }
 
-  /** Advances past a line; false if it was passed before. */
+  /**
+   * Advances the position past a line. Returns false if the line must be skipped, because it was
+   * already read or precedes the start of the reading.
+   */
   boolean pass(Stream stream, Instant at) {
     beforeFirst = beforeFirst && first != null && at.isBefore(first);
     Mark mark = marks.get(stream);

@@ -4,14 +4,18 @@ import io.swarm4j.model.TaskSpec.LogDriver;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** How much of a task's output its engine keeps: so many files of that size. */
+/**
+ * The limit on the output that the engine keeps for a task, which is {@code count} files of {@code
+ * fileBytes} bytes each.
+ */
 record LogRotation(long fileBytes, int count) {
   static final LogRotation DEFAULT =
       new LogRotation(
           DockerRuntime.Builder.DEFAULT_LOG_FILE_BYTES, DockerRuntime.Builder.DEFAULT_LOG_FILES);
 
   /**
-   * Docker's {@code local} driver, the only one that keeps every byte. Podman has a single file.
+   * Returns the log driver settings that enforce this limit. Docker uses the {@code local} driver,
+   * which is the only one that preserves every byte. Podman uses a single file of the total size.
    */
   LogDriver driver(boolean podman) {
     if (podman) {

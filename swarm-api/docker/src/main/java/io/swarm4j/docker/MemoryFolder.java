@@ -9,24 +9,36 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.UUID;
 
-/** Folders in memory from which an engine mounts, the same in each life of a node. */
+/**
+ * Names and creates the directories in {@code /dev/shm} from which the engine mounts files into
+ * containers. A directory's name stays the same when the node restarts.
+ */
 final class MemoryFolder {
   static final Path MEMORY = Path.of("/dev/shm");
 
   private MemoryFolder() {}
 
-  /** Whether an engine can be handed what is in one. */
+  /**
+   * Returns whether the engine can mount files from such a directory, which requires a local engine
+   * and {@code /dev/shm}.
+   */
   static boolean isPossible(EngineAddress engine) {
     return engine.isLocal() && Files.isDirectory(MEMORY);
   }
 
-  /** The folder that belongs to all these names together. */
+  /**
+   * Returns the path of the directory for a purpose. The path contains a hash of the given names,
+   * so the same names always give the same path.
+   */
   static Path of(String purpose, String... names) {
     byte[] name = String.join("\n", names).getBytes(StandardCharsets.UTF_8);
     return MEMORY.resolve("swarm4j-" + purpose + "-" + UUID.nameUUIDFromBytes(name));
   }
 
-  /** Makes it so that no other user can enter; any user may have taken its name before. */
+  /**
+   * Creates the directory so that only the current user can enter it. This fails if another user
+   * owns the directory, because any user could have created it first.
+   */
   static void create(Path folder) throws IOException {
     Folders.createPrivate(folder);
     Path probe = Files.createTempFile(MEMORY, "swarm4j-", "");

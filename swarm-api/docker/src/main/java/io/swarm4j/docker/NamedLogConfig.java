@@ -9,9 +9,9 @@ import io.swarm4j.model.TaskSpec.LogDriver;
 import java.io.IOException;
 
 /**
- * A log driver of any name, for the engine to judge. docker-java has a closed list of drivers,
- * while the engine looks up all other names as plugins. It writes itself, because the module is
- * closed to Jackson's reflection.
+ * A log configuration that accepts any driver name and leaves its validation to the engine.
+ * docker-java knows only a fixed list of drivers, while the engine also supports plugins. This
+ * class serializes itself, because the module is not open to Jackson's reflection.
  */
 final class NamedLogConfig extends LogConfig implements JsonSerializable {
   private static final long serialVersionUID = 1L;

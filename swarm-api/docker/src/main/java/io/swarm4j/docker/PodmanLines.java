@@ -12,28 +12,33 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the times out of the lines of Podman's log. It puts one before each piece that it has read
- * from the program, wherever in a line that begins. A time that the program has written itself is
- * told apart by being earlier than its piece, or far later.
+ * Removes the timestamps that Podman inserts in the middle of log lines. Podman puts a timestamp
+ * before each chunk that it reads from the program, even if the chunk starts within a line.
+ *
+ * <p>A timestamp that the program itself has printed is kept if it is earlier than the timestamp of
+ * its chunk, or much later.
  */
 final class PodmanLines {
   private static final Pattern TIME =
       Pattern.compile(
           "(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}(?:Z|[+-]\\d\\d:\\d\\d)) ");
 
-  /** Between two pieces of a line. */
+  /**
+   * The longest plausible pause between two chunks of one line. A later timestamp is assumed to be
+   * part of the program's output.
+   */
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 
   private final Consumer<byte[]> next;
   private final StringBuilder unfinished = new StringBuilder();
 
-  /** The time of the last piece; null at the begin of a line. */
+  /** The timestamp of the current line's latest chunk, or null at the start of a line. */
   private @Nullable Instant piece;
 
   /**
-   * At the begin of a line.
+   * Creates a filter that is positioned at the start of a line.
    *
-   * @param next gets the log with one time for each line
+   * @param next receives the log with a single timestamp for each line
    */
   PodmanLines(Consumer<byte[]> next) {
     this.next = next;
@@ -51,7 +56,7 @@ final class PodmanLines {
     }
   }
 
-  /** Hands on what has no line end yet. */
+  /** Filters the buffered bytes and passes them on, even if their line is incomplete. */
   void flush() {
     StringBuilder text = new StringBuilder(unfinished.length());
     Matcher time = TIME.matcher(unfinished);

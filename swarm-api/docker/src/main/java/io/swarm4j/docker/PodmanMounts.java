@@ -19,11 +19,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Podman's compatible API silently drops most options of a mount. They are brought about in another
- * way, or the task is rejected.
+ * Works around Podman's Docker-compatible API, which silently ignores most mount options. Each
+ * option is either applied in another way, or the task is rejected.
  */
 final class PodmanMounts {
-  /** It joins the fields of a mount to a line of CSV without quoting them, and parses that. */
+  /**
+   * Matches the characters that a mount path must not contain. Podman joins a mount's fields into a
+   * CSV line without quoting them, and then parses that line.
+   */
   private static final Pattern SEPARATOR = Pattern.compile("[,\"\\r\\n]");
 
   private static final String CREATE_SOURCE = "CreateMountpoint";
@@ -32,7 +35,7 @@ final class PodmanMounts {
 
   private PodmanMounts() {}
 
-  /** Fails a task that would get other mounts than its spec names. */
+  /** Fails the task if Podman would not create its mounts exactly as the spec describes them. */
   static void requireSupported(List<Mount> mounts, List<TaskFile> files, EngineSettings engine) {
     files.forEach(file -> requirePlain(file.path(), file.path()));
     for (Mount mount : mounts) {
@@ -55,7 +58,8 @@ final class PodmanMounts {
       if (mount.type() == MountType.BIND
           && !mount.options().contains(CREATE_SOURCE)
           && engine.sharesFiles()
-          && Files.notExists(Path.of(source))) { // it would make an empty folder
+          // Podman would create an empty directory instead of failing.
+          && Files.notExists(Path.of(source))) {
         throw EngineFailures.startFailed(
             "mount " + mount.target() + ": bind source path does not exist: " + source);
       }
@@ -85,7 +89,10 @@ final class PodmanMounts {
             + "; change the mount, or place the service on a node with Docker Engine");
   }
 
-  /** Makes the named volumes that are missing, with their drivers, options and labels. Blocks. */
+  /**
+   * Creates the missing named volumes with the driver, options and labels of their mounts. This
+   * method blocks.
+   */
   static void provideVolumes(List<Mount> mounts, EngineConnection engine) {
     for (Mount mount : mounts) {
       String name = mount.source();
@@ -100,7 +107,8 @@ final class PodmanMounts {
               .withLabels(mount.labels())
               .exec();
         } catch (DockerException refused) {
-          requireVolume(name, engine, refused); // another task may have made it meanwhile
+          // Another task may have created the volume in the meantime.
+          requireVolume(name, engine, refused);
         }
       }
     }
@@ -114,7 +122,10 @@ final class PodmanMounts {
     }
   }
 
-  /** Moves the volumes with {@code nocopy} to the older list of binds, where it has an effect. */
+  /**
+   * Moves the volume mounts that have {@code nocopy} to the legacy {@code Binds} list, which is the
+   * only place where Podman honours that option.
+   */
   static void keepVolumesEmpty(HostConfig config) {
     var mounts = new ArrayList<com.github.dockerjava.api.model.Mount>();
     List<Bind> binds = new ArrayList<>();

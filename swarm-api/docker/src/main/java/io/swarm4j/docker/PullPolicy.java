@@ -1,11 +1,17 @@
 package io.swarm4j.docker;
 
-/** When an image is fetched from its registry. */
+/**
+ * Determines when a node pulls an image from its registry. An image that is referenced by digest or
+ * id cannot change, so it is never pulled again once the node has it.
+ */
 public enum PullPolicy {
-  /** Where the node does not have it; a reference with a digest never changes. */
+  /** Pulls an image only if the node does not have it. */
   MISSING,
-  /** Before each task, as Docker does; what the node has is used if that fails. */
+  /**
+   * Pulls the image before each task, as Docker does. If the pull fails, the node uses its local
+   * copy.
+   */
   ALWAYS,
-  /** Never: the node's operator brings the images. */
+  /** Never pulls an image. The node's operator must provide the images. */
   NEVER
 }

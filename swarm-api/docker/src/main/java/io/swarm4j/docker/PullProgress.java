@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one pull: how much of the image is there, and what went wrong. */
+/**
+ * Receives the engine's progress messages for one image pull. It reports the progress at most once
+ * a second, and records any error.
+ */
 final class PullProgress extends EngineStream<PullResponseItem> {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final double MEGABYTE = 1e6;
@@ -76,17 +79,20 @@ final class PullProgress extends EngineStream<PullResponseItem> {
         .sum();
   }
 
-  /** When the engine last said something of this pull. */
+  /** Returns the time of the engine's latest message about this pull. */
   Instant lastHeard() {
     return lastHeard;
   }
 
-  /** Whether the registry has said which layers the image has. */
+  /** Returns whether the registry has already listed the image's layers. */
   boolean hasLayers() {
     return hasLayers;
   }
 
-  /** What the registry said went wrong, once the stream has ended. */
+  /**
+   * Returns the error that the engine reported for this pull, if any. Call this method after the
+   * stream has ended.
+   */
   Optional<String> failure() {
     return Optional.ofNullable(failure);
   }

@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Tells a slow pull from one whose registry hangs: an engine waits for a manifest or a layer for as
- * long as the connection stays open. Thread-safe.
+ * Detects image pulls whose registry hangs, without failing pulls that are merely slow. This is
+ * needed because the engine waits for a manifest or layer for as long as the connection stays open.
+ * This class is thread-safe.
  */
 final class PullWatch {
   private static final int CHECKS_PER_LIMIT = 10;
@@ -16,13 +17,17 @@ final class PullWatch {
   private final Duration forManifest;
   private final Duration forLayers;
 
-  /** Of any pull, because an engine lets layers wait while it downloads others. */
+  /**
+   * The time at which any pull last made progress. It is shared by all pulls, because the engine
+   * queues some layers while it downloads others.
+   */
   private volatile Instant lastBytes = Instant.MIN;
 
   /**
-   * For the pulls of one engine.
+   * Creates the watch for all pulls of one engine.
    *
-   * @param answerLimit how long the engine may take for one answer
+   * @param answerLimit the engine's response timeout. A registry may be silent for half of this
+   *     time before it lists the layers, and for twice this time afterwards
    */
   PullWatch(Time time, Duration answerLimit) {
     this.time = time;
@@ -30,15 +35,16 @@ final class PullWatch {
     this.forLayers = answerLimit.multipliedBy(2);
   }
 
-  /** Some pull has received or unpacked bytes. */
+  /** Records that a pull has downloaded or extracted more bytes. */
   void advanced() {
     lastBytes = time.now();
   }
 
   /**
-   * Waits for the end of a pull; throws what went wrong.
+   * Blocks until a pull ends or its registry has been silent for too long. If the pull's stream
+   * fails, its error is thrown.
    *
-   * @return the limit that its registry's silence has exceeded; empty if the pull has ended
+   * @return the time limit that was exceeded, or an empty result if the pull has ended
    */
   Optional<Duration> await(PullProgress pull) throws InterruptedException {
     while (!pull.await(forManifest.dividedBy(CHECKS_PER_LIMIT))) {

@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 
 /**
- * A connection to the engine without HTTP around it, whose sending half can be ended alone: what
- * the library lacks for commands that read to the end of their input. Reading and writing are
- * concurrent; closing it ends both.
+ * A plain socket connection to the engine whose sending side can be closed separately. docker-java
+ * lacks this half-close, which commands need in order to see the end of their input. Reading and
+ * writing may happen concurrently, and closing the connection ends both.
  */
 interface RawConnection extends AutoCloseable {
 
@@ -22,13 +22,13 @@ interface RawConnection extends AutoCloseable {
 
   OutputStream out();
 
-  /** There will be no more to send. */
+  /** Closes the sending side of the connection, while the receiving side stays open. */
   void endOutput() throws IOException;
 
   @Override
   void close() throws IOException;
 
-  /** Connects. */
+  /** Opens a Unix socket, TCP or TLS connection to the engine, depending on its address. */
   static RawConnection open(EngineAddress address) throws IOException {
     if (address.isLocal()) {
       SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -50,7 +50,7 @@ interface RawConnection extends AutoCloseable {
     return tls == null ? new Socket(host, port) : tls.getSocketFactory().createSocket(host, port);
   }
 
-  /** Over a socket of the network. */
+  /** A connection over a TCP or TLS socket. */
   record OverSocket(Socket socket) implements RawConnection {
     @Override
     public InputStream in() {
@@ -81,7 +81,10 @@ interface RawConnection extends AutoCloseable {
     }
   }
 
-  /** Over a Unix socket. The JDK's own streams of a channel keep each other waiting. */
+  /**
+   * A connection over a Unix domain socket. It has its own stream classes, because with the JDK's
+   * channel streams a blocked read also blocks writes.
+   */
   record OverChannel(SocketChannel channel) implements RawConnection {
     @Override
     public InputStream in() {

@@ -2,24 +2,32 @@ package io.swarm4j.docker;
 
 import java.util.Optional;
 
-/** Knows how to log in to registries; asked anew for each pull, so that what expires is fresh. */
+/**
+ * Provides the credentials with which a node logs in to image registries. The provider is called
+ * for every pull, so it can return credentials that expire. Set it with {@link
+ * DockerRuntime.Builder#credentials}.
+ */
 @FunctionalInterface
 public interface RegistryCredentials {
 
   /**
-   * Finds the login for an image.
+   * Returns the credentials for an image's registry.
    *
-   * @param image reference as the spec has it, such as {@code registry:5000/team/app:1.2}
-   * @return empty to use what the docker command line of this machine has stored, or none
+   * @param image the image reference from the spec, such as {@code registry:5000/team/app:1.2}
+   * @return the credentials, or an empty result to use any credentials that the docker CLI has
+   *     stored on this machine
    */
   Optional<Login> login(String image);
 
-  /** Leaves it to what the docker command line has stored. */
+  /**
+   * A provider without credentials of its own, so that the credentials stored by {@code docker
+   * login} are used.
+   */
   RegistryCredentials STORED = image -> Optional.empty();
 
-  /** A user and password. */
+  /** A user name and password for a registry. */
   record Login(String username, String password) {
-    /** Tells nothing of the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
       return "Login[" + username + "]";

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logins in the engine's terms: the one that came with a service, then those that a user of this
- * library gives, else what the docker command line has stored on this machine. Thread-safe.
+ * Selects the registry credentials for an image, in the Engine API's format. The service's
+ * credentials come first. They are followed by the node's credentials, which come from {@link
+ * RegistryCredentials} or else from the docker CLI's configuration. This class is thread-safe.
  */
 record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryLogins.class);
@@ -24,10 +25,11 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   /**
-   * The logins to try for an image, one after the other; none if no source has one.
+   * Returns the credentials to try for an image, in order. The list is empty if no source has any.
    *
-   * @param given the login of the service; null if it has none
-   * @param ofNode whether those of the node may follow, which belong to the default scope
+   * @param given the service's credentials, or null if it has none
+   * @param ofNode whether the node's credentials may be used, which is the case only in the default
+   *     scope
    */
   List<AuthConfig> of(String image, @Nullable Payload given, boolean ofNode) {
     List<AuthConfig> logins = new ArrayList<>();
@@ -48,27 +50,34 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
   }
 
   /**
-   * A login for the registry of an image. The library would name Docker Hub, and an engine that
-   * keeps its images in containerd, as version 29 does, shows a login to the named registry only.
+   * Returns empty credentials that name the image's registry. docker-java would name Docker Hub by
+   * default, and an engine that stores images in containerd, such as Docker 29, sends credentials
+   * only to the named registry.
    */
   private static AuthConfig blank(String image) {
     return new AuthConfig().withRegistryAddress(StoredLogins.registry(image));
   }
 
-  /** What stands in it is never told, not even where it goes wrong. */
+  /**
+   * Parses a service's credentials, and returns an empty result if they are malformed. Their
+   * content is never logged, not even in an error message.
+   */
   private static Optional<AuthConfig> parse(Payload login, String image) {
     try {
       if (JSON.readTree(login.bytes()) instanceof ObjectNode fields) {
         return Optional.of(JSON.readerForUpdating(blank(image)).readValue(fields));
       }
     } catch (IOException malformed) {
-      // told below
+      // The warning below covers this case without quoting the content.
     }
     LOG.warn("the login that came with a service is no JSON object, and is not used");
     return Optional.empty();
   }
 
-  /** This machine's own as the header {@code X-Registry-Auth}; null if there is none. */
+  /**
+   * Returns the node's credentials for an image as a value for the {@code X-Registry-Auth} header,
+   * or null if there are none.
+   */
   @Nullable String header(String image) {
     return own(image).map(RegistryLogins::encoded).orElse(null);
   }

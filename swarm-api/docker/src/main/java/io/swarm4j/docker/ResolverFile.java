@@ -9,9 +9,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code resolv.conf} of containers on networks of the swarm. The engine would put a name
- * server of its own before that of the swarm, which answers the host name of a container by the
- * address of that one, though a service may have the same name.
+ * Generates the {@code resolv.conf} of containers on the swarm's networks.
+ *
+ * <p>The engine's own file would put its embedded DNS server before the swarm's. That server
+ * resolves a container's hostname to the container's address, even if a service has the same name.
  */
 final class ResolverFile {
   static final String PATH = "/etc/resolv.conf";
@@ -19,11 +20,14 @@ final class ResolverFile {
   private ResolverFile() {}
 
   /**
-   * Its text; empty where the engine is to write it: on its default bridge, which has no name
-   * server of its own, and for tasks that name their servers: not every resolver of a program tries
-   * one server after the other, as the engine's does.
+   * Returns the content of the file, or an empty result if the engine should generate the file.
    *
-   * @param host the settings of the machine, which hold where the task's spec says nothing
+   * <p>The engine generates the file on its default bridge, which has no embedded DNS server. It
+   * also does so for tasks that specify their own DNS servers, because its embedded server tries
+   * each server in turn, which not every program's resolver does.
+   *
+   * @param host the host's search domain and option lines, which apply unless the task's spec
+   *     overrides them
    */
   static Optional<String> of(Attachments networks, @Nullable DnsConfig dns, List<String> host) {
     if (networks.endpoints().isEmpty()
@@ -45,7 +49,8 @@ final class ResolverFile {
                 .filter(line -> line.startsWith(ResolvConf.OPTIONS))
                 .findFirst()
                 .orElse(ResolvConf.OPTIONS);
-    // Names of services have no dots: they are asked for as they are before domains are added.
+    // Service names have no dots. With ndots:0, they are looked up before search domains are
+    // appended.
     lines.add(options.contains("ndots:") ? options : options + " ndots:0");
     return Optional.of(String.join("\n", lines) + "\n");
   }

@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retries idempotent calls of the Docker Engine until it answers. Blocks; ends when interrupted.
+ * Runs idempotent calls to the container engine on the calling thread, and retries them with
+ * exponential backoff until the engine answers. The methods block, and stop when the thread is
+ * interrupted.
  */
 final class RetryingCalls {
   private static final Logger LOG = LoggerFactory.getLogger(RetryingCalls.class);
@@ -19,7 +21,10 @@ final class RetryingCalls {
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
   private static final double JITTER = 0.2;
 
-  /** Failures in a row from which on the log tells. */
+  /**
+   * The number of consecutive failures at which an internal error of the engine is logged as a
+   * warning.
+   */
   private static final int NOTABLE = 4;
 
   private final EngineWatch watch;
@@ -30,24 +35,26 @@ final class RetryingCalls {
     this.chance = chance;
   }
 
-  /** The answer, however long it takes. */
+  /** Runs a call and returns its result, retrying for as long as the engine is unreachable. */
   <T> T get(Supplier<T> call) throws InterruptedException {
     return get(call, () -> true);
   }
 
   /**
-   * The answer.
+   * Runs a call and returns its result, retrying while the engine is unreachable and the result is
+   * still wanted.
    *
-   * @param wanted asked before each repetition
-   * @throws TaskFailure if it is not wanted any more
+   * @param wanted checked before each retry
+   * @throws TaskFailure if {@code wanted} returns false
    */
   <T> T get(Supplier<T> call, BooleanSupplier wanted) throws InterruptedException {
     return repeat(call, EngineFailures::isOutage, wanted);
   }
 
   /**
-   * The answer of a call that has to succeed in the end, such as a look: it is repeated, too, when
-   * the engine says that it failed itself.
+   * Runs a call that must eventually succeed, such as an inspection, and returns its result. The
+   * call is retried while the engine is unreachable, and also when the engine reports an internal
+   * error.
    */
   <T> T insist(Supplier<T> call, BooleanSupplier wanted) throws InterruptedException {
     return repeat(call, EngineFailures::mayPass, wanted);

@@ -5,7 +5,7 @@ import io.swarm4j.model.Privileges;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The policy that is in force unless another is set. */
+/** The default admission policy, which rejects privileged mode and host devices. */
 final class StandardAdmission implements AdmissionPolicy {
 
   @Override

@@ -6,8 +6,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The output of a command: its first words, where they are the engine's own that it could not be
- * started, belong to the errors. For one thread.
+ * Forwards the standard output of an exec command, and detects the engine's error message for a
+ * command that could not be started. The engine writes that message to stdout, and this class
+ * redirects it to stderr. This class is not thread-safe.
  */
 final class StartErrors extends OutputStream {
   private static final String NOT_STARTED = "OCI runtime exec failed";
@@ -40,7 +41,10 @@ final class StartErrors extends OutputStream {
     }
   }
 
-  /** Whether there is no such command; older engines answer with another exit code then. */
+  /**
+   * Returns whether the first output says that the command does not exist. This check is needed
+   * because older engines return exit code 126 instead of 127 in that case.
+   */
   boolean isNotFound() {
     return text().contains("not found") || text().contains("no such file");
   }

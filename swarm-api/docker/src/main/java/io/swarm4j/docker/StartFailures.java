@@ -5,8 +5,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Notices an engine that answers but starts nothing, as when its runtime or its log driver is
- * broken. The failures of one service may be that service's own. Thread-safe.
+ * Detects an engine that answers requests but cannot start any container, for example because its
+ * OCI runtime or log driver is broken. At least two services must be affected, because a single
+ * service may fail through its own fault. This class is thread-safe.
  */
 final class StartFailures {
   private static final int MIN_FAILURES = 3;
@@ -14,7 +15,10 @@ final class StartFailures {
   private final Set<ServiceId> services = new HashSet<>();
   private int count;
 
-  /** A container was not created or not started. Only what the engine blames on itself counts. */
+  /**
+   * Records that a container could not be created or started. Only internal errors of the engine
+   * are counted.
+   */
   synchronized void failed(ServiceId service, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (EngineFailures.isEnginesOwn(cause)) {
@@ -25,13 +29,20 @@ final class StartFailures {
     }
   }
 
-  /** A container has started, or the engine has restarted. */
+  /**
+   * Clears the recorded failures. This is called when a container has started or the engine has
+   * reconnected.
+   */
   synchronized void reset() {
     count = 0;
     services.clear();
   }
 
-  /** For the node's state; empty if all is well. An error is not quoted: it may hold a secret. */
+  /**
+   * Returns a message for the node's status if the engine seems unable to start containers, or an
+   * empty string otherwise. The message does not quote the errors, because they may contain
+   * secrets.
+   */
   synchronized String trouble() {
     return count < MIN_FAILURES || services.size() < 2
         ? ""

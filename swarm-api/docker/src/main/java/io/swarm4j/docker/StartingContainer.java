@@ -13,22 +13,30 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Finds the processes of a container while its engine starts it. The engine tells of them only once
- * the program runs, but the first has its network namespace well before that. Not thread-safe.
+ * Finds the processes of a container in {@code /proc} while the engine is starting it. The engine
+ * reports the process id only once the program runs, but the first process has its network
+ * namespace well before that. This class is not thread-safe.
  */
 final class StartingContainer {
-  /** How often a new process is looked at: it may enter its control group after its birth. */
+  /**
+   * How many times a new process is checked, because it may join the container's cgroup some time
+   * after its creation.
+   */
   private static final int LOOKS = 10;
 
   private final String id;
   private final Map<String, Integer> looksLeft = new HashMap<>();
 
-  /** Of the container with that full id. */
+  /** Creates a search for the container with the given full id. */
   StartingContainer(String id) {
     this.id = id;
   }
 
-  /** Its processes among those that are new, the newest first; at first all are new. Blocks. */
+  /**
+   * Returns the ids of the container's processes, newest first. The first call checks all
+   * processes, and later calls check only processes that have appeared recently. This method
+   * blocks.
+   */
   List<Long> processes() {
     int looks = looksLeft.isEmpty() ? 1 : LOOKS;
     List<Long> found = new ArrayList<>();

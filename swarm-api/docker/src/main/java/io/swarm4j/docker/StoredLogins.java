@@ -18,29 +18,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logins that the docker command line has stored on this machine: in its configuration, or in
- * the credential helper that this names. Both are asked anew each time. Thread-safe; blocks.
+ * Reads the registry credentials that the docker CLI has stored on this machine, either in its
+ * {@code config.json} or in the credential helper that the file names. Nothing is cached. This
+ * class is thread-safe, and its methods block.
  *
- * @param folder the folder of the configuration
- * @param helpers what the names of credential helpers begin with
+ * @param folder the docker CLI's configuration directory
+ * @param helpers the prefix of the credential helpers' program names
  */
 record StoredLogins(Path folder, String helpers) {
   private static final Logger LOG = LoggerFactory.getLogger(StoredLogins.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final long HELPER_SECONDS = 30;
 
-  /** Docker's own registry, by the name under which its login is stored. */
+  /** The key under which the credentials for Docker Hub are stored. */
   private static final String HUB = "https://index.docker.io/v1/";
 
-  /** What a helper tells in place of a user's name when the secret is a token. */
+  /** The user name that a credential helper returns when the secret is an identity token. */
   private static final String TOKEN = "<token>";
 
-  /** Those of a configuration, with helpers where the docker command line finds them. */
+  /**
+   * Creates a reader for a configuration directory that uses the standard {@code
+   * docker-credential-*} helpers.
+   */
   StoredLogins(Path folder) {
     this(folder, "docker-credential-");
   }
 
-  /** The login for an image; empty if there is none. */
+  /**
+   * Returns the stored credentials for an image's registry, or an empty result if there are none.
+   */
   Optional<AuthConfig> find(String image) {
     Path file = folder.resolve("config.json");
     if (!Files.isReadable(file)) {
@@ -56,7 +62,8 @@ record StoredLogins(Path folder, String helpers) {
       Optional<AuthConfig> kept =
           helper.isEmpty() ? Optional.empty() : ask(helpers + helper, registry);
       return kept.isPresent() ? kept : written(config.path("auths"), registry);
-    } catch (JsonProcessingException malformed) { // whose message could tell a part of it
+      // The exception is not logged, because its message could quote the credentials.
+    } catch (JsonProcessingException malformed) {
       LOG.warn(
           "image={} pulled without a stored login: {}, or a helper, gives no JSON", image, file);
       return Optional.empty();
@@ -70,7 +77,7 @@ record StoredLogins(Path folder, String helpers) {
     }
   }
 
-  /** The registry of an image, by the name under which its login is stored. */
+  /** Returns the key under which the credentials for an image's registry are stored. */
   static String registry(String image) {
     int slash = image.indexOf('/');
     String first = slash < 0 ? "" : image.substring(0, slash);
@@ -78,7 +85,10 @@ record StoredLogins(Path folder, String helpers) {
     return host && !first.equals("docker.io") && !first.equals("index.docker.io") ? first : HUB;
   }
 
-  /** Older command lines have stored logins under addresses. */
+  /**
+   * Finds a registry's credentials in the {@code auths} section of the configuration. Keys are also
+   * compared by host, because older versions of the docker CLI used URLs as keys.
+   */
   private static Optional<AuthConfig> written(JsonNode logins, String registry) {
     for (Map.Entry<String, JsonNode> entry : logins.properties()) {
       if (entry.getKey().equals(registry) || host(entry.getKey()).equals(host(registry))) {
@@ -108,13 +118,16 @@ record StoredLogins(Path folder, String helpers) {
             login.withUsername(pair.substring(0, colon)).withPassword(pair.substring(colon + 1)));
   }
 
-  /** Asks a program that keeps secrets, as {@code docker-credential-helpers} defines it. */
+  /**
+   * Runs a credential helper to get a registry's credentials, using the protocol of {@code
+   * docker-credential-helpers}.
+   */
   private static Optional<AuthConfig> ask(String program, String registry) throws IOException {
     ProcessBuilder helper =
         new ProcessBuilder(program, "get").redirectError(ProcessBuilder.Redirect.DISCARD);
     Subprocess.Result result = Subprocess.run(helper, registry, Duration.ofSeconds(HELPER_SECONDS));
     if (result.exitCode() != 0) {
-      return Optional.empty(); // it keeps no login for this registry
+      return Optional.empty(); // The helper has no credentials for this registry.
     }
     JsonNode answer = JSON.readTree(result.output());
     String user = answer.path("Username").asText();

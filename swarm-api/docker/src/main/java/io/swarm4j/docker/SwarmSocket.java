@@ -17,11 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What tasks get that mount the socket of their engine, as Traefik and Portainer do. The engine
- * knows nothing of the swarm, so they get a socket on which the node answers for both.
+ * The socket that replaces the engine's socket in tasks that mount it, as Traefik and Portainer do.
+ * The engine does not know about the swarm, so the node serves both the swarm's and the engine's
+ * API on this socket.
  *
- * <p>Give it to the runtime, serve the node's {@code EngineApi} at its {@link #path}, too, and then
- * call {@link #served}. Thread-safe.
+ * <ol>
+ *   <li>Pass the socket to {@link DockerRuntime.Builder#swarmSocket}.
+ *   <li>Serve the node's {@code EngineApi} at {@link #path}.
+ *   <li>Call {@link #served}, so that the tasks that mount the socket can start.
+ * </ol>
+ *
+ * <p>This class is thread-safe.
  */
 public final class SwarmSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSocket.class);
@@ -31,7 +37,7 @@ public final class SwarmSocket implements AutoCloseable {
   private final Path ofEngine;
   private final Path folder;
 
-  /** Where 0.2.0 has it. */
+  /** The path at which version 0.2.0 placed the socket. */
   private final Path former;
 
   private final CountDownLatch served = new CountDownLatch(1);
@@ -43,9 +49,11 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   /**
-   * That of a node; none if its engine is on another machine. Nothing is made yet.
+   * Returns the socket for a node, without creating any file yet. The result is empty if the engine
+   * is not reached through a Unix socket, or the machine has no {@code /dev/shm}.
    *
-   * @param owner a name of the node that no other on this engine has, the same in its next life
+   * @param owner a name for the node that stays the same when the node restarts, and differs from
+   *     the name of every other node on this engine
    */
   public static Optional<SwarmSocket> of(EngineAddress engine, String owner) {
     return MemoryFolder.isPossible(engine)
@@ -54,9 +62,10 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   /**
-   * Where the node is to listen, in a folder that only its user can enter, and which is made now.
+   * Returns the path at which the node must listen. This method creates the parent directory, which
+   * only the current user can enter.
    *
-   * @throws UnavailableException if that fails
+   * @throws UnavailableException if the directory cannot be created
    */
   public Path path() {
     try {
@@ -77,7 +86,10 @@ public final class SwarmSocket implements AutoCloseable {
     return folder.resolve(NAME);
   }
 
-  /** Lets tasks start that wait for it. Those may use it who could use the engine's socket. */
+  /**
+   * Signals that the node is listening on the socket, so that tasks that mount it can start. The
+   * socket gets the same group and permissions as the engine's socket.
+   */
   public void served() {
     try {
       Files.setAttribute(file(), "unix:gid", Files.getAttribute(ofEngine, "unix:gid"));
@@ -91,7 +103,10 @@ public final class SwarmSocket implements AutoCloseable {
     served.countDown();
   }
 
-  /** The mounts with this socket in place of the engine's. Blocks until it is served. */
+  /**
+   * Returns the mounts with the engine's socket replaced by this socket. If a mount is replaced,
+   * this method blocks for up to 30 seconds until the socket is served.
+   */
   List<Mount> inPlace(List<Mount> mounts) {
     if (mounts.stream().noneMatch(this::isOfEngine)) {
       return mounts;
@@ -126,7 +141,10 @@ public final class SwarmSocket implements AutoCloseable {
     throw EngineFailures.startFailed(text);
   }
 
-  /** Whether a container has it; one of a previous incarnation of the node then has a dead one. */
+  /**
+   * Returns whether a container mounts this socket. If the container is from a previous run of the
+   * node, nothing listens on its mounted socket any more.
+   */
   boolean isMountedBy(InspectContainerResponse container) {
     return container.getMounts() != null
         && container.getMounts().stream()
@@ -134,7 +152,7 @@ public final class SwarmSocket implements AutoCloseable {
             .anyMatch(List.of(file().toString(), former.toString())::contains);
   }
 
-  /** Removes its folder. */
+  /** Deletes the socket's directory. */
   @Override
   public void close() {
     try {

@@ -6,24 +6,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes what a task had beside its container: its files and its networks. No call fails: a step
- * that fails is logged, the next one is taken, and the next start tries again. Thread-safe; blocks.
+ * Removes the secret and config files and the networks of tasks. A step that fails is logged
+ * instead of throwing, the remaining steps still run, and the node's next start tries again. This
+ * class is thread-safe, and its methods block.
  */
 record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
   private static final Logger LOG = LoggerFactory.getLogger(TaskCleanup.class);
 
-  /** A task is used once: its secrets are not needed after its end, or if it never starts. */
+  /**
+   * Deletes the secret and config files of a task that has exited or will never start. They are no
+   * longer needed, because a task is never restarted.
+   */
   void ended(TaskId task) {
     step("the files of task " + task, () -> files.delete(task));
   }
 
-  /** Its container is gone. */
+  /** Deletes the files and releases the networks of a task whose container has been removed. */
   void removed(TaskId task) {
     ended(task);
     step("the networks of task " + task, () -> networking.detach(task));
   }
 
-  /** Removes what previous incarnations of the node left of all tasks but these. */
+  /**
+   * Removes the files and networks that previous runs of the node left behind, except for those of
+   * the given tasks.
+   */
   void keepOnly(Set<TaskId> tasks) {
     step("the files of earlier tasks", () -> files.deleteAllBut(tasks));
     if (networking instanceof KernelNetworking kernel) {
@@ -31,7 +38,10 @@ record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
     }
   }
 
-  /** The runtime ends. */
+  /**
+   * Deletes the node's directory for secrets and configs if it is empty. This is called when the
+   * runtime is closed or detached.
+   */
   void close() {
     step("the folder of secrets", files::close);
   }

@@ -27,9 +27,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secrets and configs of a node's containers: files in a folder in memory that no other user
- * can enter, from where they are mounted. Each owner has a folder of its own on each engine.
- * Thread-safe; blocks.
+ * Stores the secrets and configs of a node's containers as files in {@code /dev/shm}, from where
+ * the engine mounts them. Each combination of node and engine has its own directory, which no other
+ * user can enter. This class is thread-safe, and its methods block.
  */
 final class TaskFiles {
   private static final String PURPOSE = "docker";
@@ -37,16 +37,16 @@ final class TaskFiles {
   private final EngineAddress engine;
   private final Path root;
 
-  /** Where the engine keeps the containers; null if this process does not see that. */
+  /** The engine's data directory, or null if this process cannot see it. */
   private final @Nullable Path containers;
 
   /**
-   * Tasks of previous incarnations with files below another root, such as the one that 0.2.0
-   * shares.
+   * The directories of adopted tasks whose files are outside {@link #root}, for example in the
+   * shared directory that version 0.2.0 used.
    */
   private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
 
-  private boolean claimed; // guarded by this
+  private boolean claimed; // Guarded by this.
 
   TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner) {
     this.engine = engine;
@@ -57,7 +57,10 @@ final class TaskFiles {
             : null;
   }
 
-  /** Notes where a container of a previous incarnation has its files. */
+  /**
+   * Records the directory of an adopted container's files, if its mounts show that they are outside
+   * this node's current directory.
+   */
   void found(TaskId task, List<String> mountSources) {
     Pattern own =
         Pattern.compile(MemoryFolder.MEMORY + "/swarm4j-" + PURPOSE + "-[-0-9a-f]+/" + task + "/");
@@ -73,7 +76,10 @@ final class TaskFiles {
     return elsewhere.getOrDefault(task, root.resolve(task.toString()));
   }
 
-  /** The folder is of use for as long as the engine's data exists. */
+  /**
+   * Marks the directory as owned by this process. If the process is killed, the directory is kept
+   * for the node's next run for as long as the engine's data directory exists.
+   */
   private synchronized void claim() {
     if (!claimed && containers != null) {
       OwnedFolders.claim(root, containers);
@@ -81,17 +87,18 @@ final class TaskFiles {
     }
   }
 
-  /** Whether files can be handed to the engine without reaching a disk. */
+  /** Returns whether files can be passed to the engine without being written to disk. */
   boolean isPossible() {
     return MemoryFolder.isPossible(engine);
   }
 
   /**
-   * Writes a task's files.
+   * Writes a task's secrets, configs and {@code resolv.conf} to the task's directory.
    *
-   * @param resolver its {@code resolv.conf}; null if the engine is to write that
-   * @return what to mount, by its path inside the task
-   * @throws TaskFailure if they cannot be handed to the engine without reaching a disk
+   * @param resolver the content of {@code resolv.conf}, or null if the engine generates that file
+   * @return the host files to mount, keyed by their path in the container
+   * @throws TaskFailure if the files cannot be written, or cannot be passed to the engine without
+   *     touching a disk
    */
   Map<String, Path> write(TaskContext context, @Nullable String resolver, EngineSettings settings) {
     Map<String, Path> mounts = new LinkedHashMap<>();
@@ -134,8 +141,8 @@ final class TaskFiles {
   }
 
   /**
-   * Replaces the content of files of a task that runs. In place, since the container has mounted
-   * the file itself: a reader may for a moment see a part of the new content.
+   * Replaces the content of a running task's files. The files are overwritten in place, because the
+   * container has a bind mount of each file. A reader may therefore briefly see partial content.
    */
   void replace(TaskId task, List<TaskFile> news) throws IOException {
     Path folder = folder(task);
@@ -148,7 +155,7 @@ final class TaskFiles {
     return folder.resolve(URLEncoder.encode(file.path(), StandardCharsets.UTF_8));
   }
 
-  /** Deletes a task's files. Idempotent. */
+  /** Deletes a task's files. This method is idempotent. */
   void delete(TaskId task) {
     deleteFolder(folder(task));
     Path former = elsewhere.remove(task);
@@ -161,13 +168,16 @@ final class TaskFiles {
     try {
       Files.deleteIfExists(folder);
     } catch (DirectoryNotEmptyException used) {
-      // by other tasks, perhaps of another node
+      // Other tasks, possibly of another node, still use the directory.
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
-  /** Deletes the files of all tasks but these, and what nodes left whose engines are gone. */
+  /**
+   * Deletes the files of all tasks except the given ones. It also deletes the directories of dead
+   * nodes whose engines no longer exist.
+   */
   void deleteAllBut(Set<TaskId> tasks) {
     if (!isPossible()) {
       return;
@@ -182,7 +192,7 @@ final class TaskFiles {
     elsewhere.keySet().stream().filter(task -> !tasks.contains(task)).forEach(this::delete);
   }
 
-  /** Deletes the folder itself if no task has files. */
+  /** Deletes the node's directory if it contains no task's files. */
   void close() {
     try {
       if (folders().isEmpty()) {

@@ -12,19 +12,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps requests in an API version that the engine takes, also when it is replaced by another: the
- * library does not negotiate. Thread-safe; blocks.
+ * Chooses an API version that the engine accepts and adds it to each request, because docker-java
+ * does not negotiate versions. The version is negotiated again if the engine is upgraded or
+ * replaced. This class is thread-safe, and its requests block.
  */
 final class VersionNegotiation {
   private static final Logger LOG = LoggerFactory.getLogger(VersionNegotiation.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** The first that has all options of mounts: an engine refuses them in older requests. */
+  /**
+   * The preferred API version, which is the first that supports all mount options. The engine
+   * rejects these options in requests with an older version.
+   */
   private static final RemoteApiVersion PREFERRED = RemoteApiVersion.create(1, 46);
 
   private static final RemoteApiVersion OLDEST = RemoteApiVersion.create(1, 40);
 
-  /** Podman's own routes have versions of their own. */
+  /** The version for Podman's native {@code /libpod} endpoints, which are versioned separately. */
   private static final String LIBPOD = "v4.0.0";
 
   private final EngineAddress address;
@@ -40,10 +44,10 @@ final class VersionNegotiation {
   }
 
   /**
-   * Asks for a sign of life, which tells the engine's newest version.
+   * Pings the engine, and records the newest API version that it supports and whether it is Podman.
    *
-   * @throws UnavailableException if that is too old
-   * @throws RuntimeException if there is no answer
+   * @throws UnavailableException if the engine's API version is too old
+   * @throws RuntimeException if the engine does not answer
    */
   void ping() {
     try (Response response = http.execute(get("/_ping"))) {
@@ -71,12 +75,15 @@ final class VersionNegotiation {
     return podman;
   }
 
-  /** Whether the engine knows a version of its API, be it newer than the one that is spoken. */
+  /**
+   * Returns whether the engine supports at least the given API version. That version may be newer
+   * than the version that requests use.
+   */
   boolean speaks(int major, int minor) {
     return theirNewest.isGreaterOrEqual(RemoteApiVersion.create(major, minor));
   }
 
-  /** The version in paths, such as {@code v1.41}. */
+  /** Returns the API version that is used in request paths, such as {@code v1.41}. */
   String version() {
     RemoteApiVersion oldest = theirOldest;
     RemoteApiVersion newest = theirNewest;
@@ -84,7 +91,11 @@ final class VersionNegotiation {
     return (wanted.isGreater(newest) ? newest : wanted).asWebPathPart();
   }
 
-  /** A client that puts the version before each path, and repeats what was refused for it. */
+  /**
+   * Wraps a client so that each request path is prefixed with the API version. After a response
+   * with status 400, the version is negotiated again, and the request is repeated if the version
+   * has changed.
+   */
   DockerHttpClient versioned(DockerHttpClient plain) {
     return new DockerHttpClient() {
       @Override

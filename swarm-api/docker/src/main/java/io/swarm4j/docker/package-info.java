@@ -1,8 +1,10 @@
 /**
- * A runtime whose tasks are containers of a Docker Engine.
+ * Runs tasks as containers on a Docker Engine or Podman.
  *
- * <p>{@link io.swarm4j.docker.DockerRuntime} drives one engine for one node. Its containers carry
- * labels by which its next life finds them; containers of others are never touched.
+ * <p>Start with {@link io.swarm4j.docker.DockerRuntime}, which drives one engine for one node. It
+ * labels its containers so that it can find them after a restart, and never stops or removes other
+ * containers. {@link io.swarm4j.docker.KernelDocker} combines that runtime with overlay networks in
+ * the Linux kernel.
  */
 @NullMarked
 package io.swarm4j.docker;
