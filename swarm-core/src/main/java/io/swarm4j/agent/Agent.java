@@ -30,12 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's worker: holds a session with a manager, brings its tasks to their desired state, and
- * reports how far they are.
+ * Runs the tasks of one node. The agent keeps a session with the leader, brings each assigned task
+ * to its desired state through a {@link Runtime}, and reports the tasks' statuses.
  *
- * <p>Tasks run on while no manager is in reach. Each new session begins with the complete set of
- * assignments and a report of every task, so that nothing is run twice and nothing is forgotten.
- * Many agents may share one loop.
+ * <p>The agent owns a state machine for each task, the session and the tasks' leases. This state is
+ * confined to the agent's loop, which many agents may share. Each method states from which threads
+ * it may be called.
+ *
+ * <p>Tasks keep running while no manager is reachable, unless their disconnect policy requires them
+ * to stop. The agent stores nothing itself. Instead, each new session begins with the complete set
+ * of assignments and a report of every task, so that no task is run twice or forgotten.
  */
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -59,10 +63,10 @@ public final class Agent implements AutoCloseable {
   private volatile boolean expelled;
 
   /**
-   * Makes an agent; {@link #start()} lets it begin.
+   * Creates an agent, which does nothing until {@link #start()} is called.
    *
-   * @param address address of the node under which its tasks and published ports are reached
-   * @param names how tasks find services by name
+   * @param address the node's address, at which its tasks and published ports are reached
+   * @param names the resolver with which tasks look up services by name
    */
   public Agent(
       NodeId node,
@@ -95,24 +99,30 @@ public final class Agent implements AutoCloseable {
             connected -> new ShutdownReport(node, loop, managers, meter, connected));
   }
 
-  /** Tells what this agent knows from now on; before {@link #start}. */
+  /**
+   * Sets the listener that is notified of changes to the node's session, description and tasks.
+   * Call this method before {@link #start}.
+   */
   public void tell(AgentListener newListener) {
     listener = newListener;
   }
 
   /**
-   * Has {@code watchdog} stop the fenced tasks when the node's lease expires; before {@link
-   * #start}. For an agent whose own loop may block, as on a name server that a partition has cut
-   * off.
+   * Sets a separate loop that stops fenced tasks when the node's lease expires. Call this method
+   * before {@link #start}. By default, the agent's own loop does that.
+   *
+   * <p>Use a separate loop if the agent's loop may block, for example on a DNS lookup during a
+   * network partition.
    */
   public void watchLeaseOn(Loop watchdog) {
     fencing.watchOn(watchdog);
   }
 
   /**
-   * Reports the connections of a balancer, too; before {@link #start}.
+   * Includes the connections that a load balancer has counted in this node's usage reports. Call
+   * this method before {@link #start}.
    *
-   * @deprecated only for other parts of this library
+   * @deprecated This method is intended only for other parts of this library.
    */
   @Deprecated(since = "0.4.0")
   public void countConnectionsOf(BalancedConnections balancer) {
@@ -120,24 +130,30 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Whether usage is in use, so that a new leader waits for it. Any thread.
+   * Returns whether this node has ever been asked to measure its tasks' usage. If so, a new leader
+   * waits for the usage totals that the node keeps. This method may be called from any thread.
    *
-   * @deprecated only for other parts of this library
+   * @deprecated This method is intended only for other parts of this library.
    */
   @Deprecated(since = "0.4.0")
   public boolean keepsUsage() {
     return meter.wasAsked();
   }
 
-  /** Ways into this node's own tasks, which need no manager. Any thread. */
+  /**
+   * Returns direct access to the logs, commands and connections of this node's own tasks, which
+   * works without a manager. This method may be called from any thread.
+   */
   public NodeStreams ownStreams() {
     return ownStreams;
   }
 
   /**
-   * Takes over what a previous incarnation left behind, then looks for a manager. Any thread.
+   * Starts the agent. It first adopts the containers from a previous run of the node, and then
+   * registers with the leader. This method may be called from any thread.
    *
-   * <p>While that is hindered the managers hear why.
+   * <p>If an outage of the runtime delays the adoption, the agent reports the outage to the leader
+   * in the meantime.
    */
   public void start() {
     CompletionStage<List<Container>> recovery = runtime.recover();
@@ -159,12 +175,15 @@ public final class Agent implements AutoCloseable {
                 }));
   }
 
-  /** Which node this is. */
+  /** Returns the id of this agent's node. */
   public NodeId node() {
     return node;
   }
 
-  /** The networks that this node's tasks are on, as managers have told them. Any thread. */
+  /**
+   * Returns the networks of this node's tasks, as listed in their assignments. This method may be
+   * called from any thread.
+   */
   public List<Network> networks() {
     return networks.values().stream().flatMap(List::stream).distinct().toList();
   }
@@ -181,7 +200,10 @@ public final class Agent implements AutoCloseable {
     return runtime;
   }
 
-  /** Whether a prepared task may start now; if not, it is asked to try again later. */
+  /**
+   * Returns whether a prepared task may start now. If not, {@link TaskRun#advance} is called again
+   * after the next acknowledged heartbeat.
+   */
   boolean admit(TaskRun run) {
     return fencing.admit(run, connection.hasAssignments());
   }
@@ -190,7 +212,10 @@ public final class Agent implements AutoCloseable {
     return fencing.expiry(run);
   }
 
-  /** Whether it is handing its tasks over, and starts no more. */
+  /**
+   * Returns whether the node is shutting down and handing its tasks over, in which case it accepts
+   * no new tasks.
+   */
   boolean isClosing() {
     return connection.isClosing();
   }
@@ -201,8 +226,9 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Tells this agent that a leader has begun its term. Unless it has a session with that one, it
-   * registers at once instead of waiting for the former leader, which may be silent. Any thread.
+   * Notifies this agent that a leader has been elected for a term. Unless the agent already knows
+   * of that term, it registers again immediately instead of waiting for the previous leader to time
+   * out. This method may be called from any thread.
    */
   public void leaderElected(long term) {
     loop.execute(() -> connection.leaderElected(term));
@@ -229,7 +255,9 @@ public final class Agent implements AutoCloseable {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
       for (TaskRun run : runs.values()) {
-        if (run.isAssigned() && !run.isAbandoned()) { // of others the manager knows more
+        // For unassigned and abandoned tasks, the leader's status is more accurate than the
+        // agent's.
+        if (run.isAssigned() && !run.isAbandoned()) {
           reporter.add(run.id(), run.status());
         }
       }
@@ -297,8 +325,8 @@ public final class Agent implements AutoCloseable {
     }
 
     /**
-     * Ends all tasks gracefully. The agent keeps asking all the same: a deposed leader may not know
-     * a node that has just joined.
+     * Stops all tasks gracefully because the node was removed from the swarm. The agent still keeps
+     * trying to register, because a deposed leader may wrongly reject a node that has just joined.
      */
     @Override
     public void expelled() {
@@ -317,7 +345,10 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** Whether the leader has last said that this node is no member. Any thread. */
+  /**
+   * Returns whether the leader has rejected this node as no longer being a member, and no session
+   * has been opened since. This method may be called from any thread.
+   */
   public boolean isRemoved() {
     return expelled;
   }
@@ -326,7 +357,8 @@ public final class Agent implements AutoCloseable {
     Set<TaskId> wanted = new HashSet<>();
     assignments.forEach(assignment -> wanted.add(assignment.task().id()));
     Set<TaskId> unwanted = new LinkedHashSet<>(runs.keySet());
-    unwanted.addAll(networks.keySet()); // some had ended before this life of the node
+    // Tasks that ended before this run of the node have no TaskRun.
+    unwanted.addAll(networks.keySet());
     unwanted.removeAll(wanted);
     unwanted.forEach(this::remove);
   }
@@ -342,13 +374,17 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** Called by a task's run when it has come further. */
+  /**
+   * Reports a task's new status to the leader and the listener, and releases the task's lease if
+   * the task has ended.
+   */
   void changed(TaskRun run) {
     if (run.isOver()) {
       fencing.release(run);
     }
     if (runs.containsKey(run.id())) {
-      if (run.isAssigned()) { // a container that was found is reported when a manager asks for it
+      // An adopted container is reported only after the leader has assigned its task.
+      if (run.isAssigned()) {
         reporter.add(run.id(), run.status());
       }
       listener.changed(run.id(), run.status());
@@ -356,15 +392,19 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** Whether a manager that leads hears this node. Any thread. */
+  /**
+   * Returns whether this node has an open session with the leader. This method may be called from
+   * any thread.
+   */
   public boolean hasSession() {
     return connection.hasSession();
   }
 
   /**
-   * Completes once no task runs here, or the time is over. Any thread.
+   * Returns a stage that completes once all tasks on this node have ended, or {@code limit} has
+   * passed. This method may be called from any thread.
    *
-   * @param staying the tasks that do not count
+   * @param staying the tasks that may keep running and are not waited for
    */
   public CompletionStage<Void> idle(Duration limit, Set<TaskId> staying) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -373,11 +413,13 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Ends the session, and then all tasks gracefully: each gets its stop signal, and its grace
-   * period before it is ended by force. Any thread.
+   * Closes the session and then stops all tasks gracefully, without reporting them to the leader.
+   * Each task gets its stop signal, and is killed after its grace period. This method may be called
+   * from any thread.
    *
-   * @param limit longest grace period
-   * @return completes once all have ended; {@link #close} is still to follow
+   * @param limit the maximum grace period for any task
+   * @return a stage that completes once all tasks have ended. The caller must still call {@link
+   *     #close}
    */
   public CompletionStage<Void> retire(Duration limit) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -386,11 +428,13 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * The same as {@link #retire} for a node whose swarm keeps running: it tells the leader of each
-   * task that has ended, so that the task is replaced at once. Any thread.
+   * Stops all tasks gracefully and closes the session, for a node whose swarm keeps running. Unlike
+   * {@link #retire}, this reports each stopped task to the leader, so that the task is replaced
+   * immediately. This method may be called from any thread.
    *
-   * @param limit longest grace period
-   * @return completes once all have ended and the leader has answered, or has had two seconds to
+   * @param limit the maximum grace period for any task
+   * @return a stage that completes once all tasks have ended and the leader has acknowledged that.
+   *     The stage waits at most two seconds for the acknowledgement
    */
   public CompletionStage<Void> shutDown(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -399,8 +443,8 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Ends the session and, with its runtime, all tasks by force. Idempotent, bounded in time. Any
-   * thread but the loop's.
+   * Closes the session and the runtime, which kills all remaining tasks. This method is idempotent
+   * and returns within a bounded time. It must not be called on the agent's loop.
    */
   @Override
   public void close() {
@@ -408,8 +452,8 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Ends all tasks and the connection without a word, as the death of the machine would. Any thread
-   * but the loop's.
+   * Kills all tasks and drops the connection without notifying the leader, as if the machine had
+   * failed. This method must not be called on the agent's loop.
    */
   public void halt() {
     end(false);
@@ -426,7 +470,10 @@ public final class Agent implements AutoCloseable {
     runtime.close();
   }
 
-  /** The node has another address, which it tells in a new session. Any thread. */
+  /**
+   * Changes the node's address, and opens a new session to report it to the leader. This method may
+   * be called from any thread.
+   */
   public void moveTo(String newAddress) {
     loop.execute(
         () -> {
@@ -438,8 +485,8 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Breaks the connection to the manager, as a failing network would; the agent looks for a new
-   * one. Any thread.
+   * Drops the connection to the manager, as a network failure would. The agent then reconnects.
+   * This method may be called from any thread.
    */
   public void disconnect() {
     loop.execute(() -> connection.reconnect("disconnected on request"));

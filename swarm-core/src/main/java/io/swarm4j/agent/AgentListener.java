@@ -8,36 +8,42 @@ import io.swarm4j.model.TaskStatus;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Hears what a node knows of itself and its tasks, with or without a manager in reach. Called on
- * the agent's loop, and must not block.
+ * Receives an agent's local view of its node and tasks, whether or not a manager is reachable. The
+ * methods are called on the agent's loop and must not block.
  */
 @Internal
 public interface AgentListener {
   AgentListener NONE = new AgentListener() {};
 
-  /** The node has heard all its tasks from the manager that leads, or lost its session with it. */
+  /**
+   * Called with true when the node has received its complete set of assignments from the leader,
+   * and with false when its session ends.
+   */
   default void inReach(boolean reached) {}
 
   /**
-   * The node has learnt that it was removed from the swarm.
+   * Called when the node learns that it was removed from the swarm.
    *
-   * @param ended completes on the loop once its tasks have ended
+   * @param ended a stage that completes on the agent's loop once the node's tasks have stopped
    */
   default void expelled(CompletionStage<Void> ended) {}
 
-  /** The node has looked at itself. */
+  /**
+   * Called with the node's current description when the agent registers, and whenever the
+   * description changes.
+   */
   default void described(NodeDescription description) {}
 
   /**
-   * A manager has said what shall become of a task.
+   * Called when the leader assigns a task to the node or updates its assignment.
    *
-   * @param status what this node knows of it
+   * @param status the task's current status as the node knows it
    */
   default void assigned(Assignment assignment, TaskStatus status) {}
 
-  /** A task has come further. */
+  /** Called when the status of a task has changed. */
   default void changed(TaskId task, TaskStatus status) {}
 
-  /** A task is no longer this node's. */
+  /** Called when a task is no longer assigned to this node. */
   default void removed(TaskId task) {}
 }

@@ -16,9 +16,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The ways in which an agent ends its tasks and its session. For use on the agent's loop only. */
+/**
+ * Implements the ways in which an agent stops its tasks and closes its session. This class is
+ * confined to the agent's loop.
+ */
 final class AgentShutdown {
-  /** How often it is checked whether tasks still run. */
+  /** The interval at which {@link #awaitIdle} checks whether tasks are still running. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final NodeId node;
@@ -32,10 +35,11 @@ final class AgentShutdown {
   private @Nullable CompletableFuture<Void> allHeard;
 
   /**
-   * For an agent that has not started.
+   * Creates the shutdown logic for an agent that has not started yet.
    *
-   * @param runs a live view of its tasks
-   * @param newReport makes the last report of a node that had a session until then, or had none
+   * @param runs a live view of the agent's tasks
+   * @param newReport creates the node's final report. Its argument says whether the node had a
+   *     session when the shutdown began
    */
   AgentShutdown(
       NodeId node,
@@ -54,7 +58,10 @@ final class AgentShutdown {
     this.newReport = newReport;
   }
 
-  /** See {@link Agent#idle}. */
+  /**
+   * Completes {@code done} once all tasks except {@code staying} have ended, or {@code limit} has
+   * passed.
+   */
   void awaitIdle(Duration limit, Set<TaskId> staying, CompletableFuture<Void> done) {
     checkIdle(MonotonicTime.now(loop).plus(limit), staying, done);
   }
@@ -68,7 +75,10 @@ final class AgentShutdown {
     }
   }
 
-  /** Completes once each task has ended, or cannot be ended. */
+  /**
+   * Stops every task with the given function. The returned stage completes once each task has
+   * either ended or turned out to be impossible to kill.
+   */
   private CompletionStage<Void> endAll(
       Function<TaskRun, CompletionStage<Void>> end, Duration limit) {
     return CompletableFuture.allOf(
@@ -79,9 +89,9 @@ final class AgentShutdown {
   }
 
   /**
-   * A node with a lease keeps its session until its tasks have ended: their successors must wait
-   * for that, however long the grace period is. If the lease expires meanwhile, the grace is cut
-   * short.
+   * Shuts down a node that holds a lease. The session stays open until the tasks have stopped,
+   * because their replacements must wait for that however long the grace period is. If the lease
+   * expires in the meantime, the grace period is cut short.
    */
   private void handOver(Duration limit, CompletableFuture<Void> done) {
     connection.announceClosing();
@@ -109,13 +119,19 @@ final class AgentShutdown {
     }
   }
 
-  /** See {@link Agent#retire}. */
+  /**
+   * Closes the session, stops all tasks without reporting them, and then completes {@code ended}.
+   * See {@link Agent#retire}.
+   */
   void retire(Duration limit, CompletableFuture<Void> ended) {
     leave(true);
     endAll(run -> retire(run, limit), limit).whenComplete((done, failure) -> ended.complete(null));
   }
 
-  /** See {@link Agent#shutDown}. */
+  /**
+   * Stops all tasks, reports them to the leader, and then completes {@code done}. See {@link
+   * Agent#shutDown}.
+   */
   void shutDown(Duration limit, CompletableFuture<Void> done) {
     if (fencing.timing().hasFailoverTime() && !connection.isClosed()) {
       handOver(limit, done);
@@ -129,8 +145,8 @@ final class AgentShutdown {
   }
 
   /**
-   * Ends a task and reports that as any other change. A task of a job may finish first, so that its
-   * work is not repeated.
+   * Stops a task and reports its end through the open session. A running task of a job first gets
+   * some time to finish, so that its work does not have to be repeated.
    */
   private CompletionStage<Void> handOver(TaskRun run, Duration limit) {
     if (!isOfAService(run)) {
@@ -147,12 +163,15 @@ final class AgentShutdown {
     return run.over();
   }
 
-  /** Ends a task, of which nothing is reported any more. */
+  /** Stops a task without reporting its end to the leader. */
   private CompletionStage<Void> retire(TaskRun run, Duration limit) {
     return run.stop(cause(run, limit).unreported());
   }
 
-  /** The same, but its end goes into the last report of the node. */
+  /**
+   * Stops a task after the session has been closed, and adds its final status to the node's
+   * shutdown report.
+   */
   private CompletionStage<Void> shutDown(TaskRun run, Duration limit, ShutdownReport report) {
     if (!isOfAService(run) || run.isOver()) {
       return retire(run, limit);
@@ -165,18 +184,23 @@ final class AgentShutdown {
     return run.stop(cause.unreported())
         .thenRunAsync(
             () -> {
-              if (!givenUp.contains(run.id())) { // to be left behind by its runtime is no end
+              // A task that could not be killed must not be reported as ended.
+              if (!givenUp.contains(run.id())) {
                 report.add(run.id(), run.withExit(cause.end(run.status(), loop.now())));
               }
             },
             loop);
   }
 
-  /** Ends a task of a node that is no member any more, and removes it; completes on the loop. */
+  /**
+   * Stops and removes a task of a node that was removed from the swarm. The returned future
+   * completes on the agent's loop.
+   */
   CompletableFuture<Void> expel(TaskRun run) {
     Duration grace = run.isFenced() ? fencing.timing().stopGrace(run.grace()) : run.grace();
     return retire(run, grace)
-        .exceptionally(failure -> null) // the removal tries again, and logs
+        // If the stop fails, the removal tries again and logs the error.
+        .exceptionally(failure -> null)
         .thenRunAsync(
             () -> {
               fencing.release(run);
@@ -194,7 +218,10 @@ final class AgentShutdown {
     return run.isAssigned() && !GuestServices.isGuest(run.assignment().service());
   }
 
-  /** Completes if a task outlives its grace period from now, and cannot be ended by force. */
+  /**
+   * Returns a stage that completes if the runtime reports that it cannot kill the task, but not
+   * before the task's grace period has passed. The shutdown then stops waiting for the task.
+   */
   private CompletionStage<Void> giveUp(TaskRun run, Duration limit) {
     MonotonicTime end = MonotonicTime.now(loop).plus(run.graceWithin(limit));
     CompletableFuture<Void> abandoned = new CompletableFuture<>();

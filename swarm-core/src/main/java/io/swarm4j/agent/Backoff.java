@@ -7,18 +7,28 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When an agent tries to register again, and for how long: exponential backoff with full jitter.
+ * Computes how long an agent waits before it tries to register again, and how long it waits for the
+ * answer. The delay uses exponential backoff with full jitter.
  */
 final class Backoff {
   private static final Duration FIRST = Duration.ofMillis(100);
 
-  /** A manager that closes a connection unanswered after this long had no time for it. */
+  /**
+   * If a manager closes a connection without an answer after at least this time, the manager is
+   * assumed to be overloaded.
+   */
   private static final Duration QUEUED = Duration.ofSeconds(5);
 
-  /** Shorter than a leader waits for the last of many nodes. */
+  /**
+   * The maximum delay before the next attempt when the manager is overloaded. It is shorter than
+   * the time that the leader of a large swarm gives its nodes to reconnect.
+   */
   private static final Duration MAX_IF_BUSY = Duration.ofSeconds(20);
 
-  /** The spread of the smallest swarm whose leader waits that long. */
+  /**
+   * The smallest reconnect spread that indicates a large swarm. Only the leader of such a swarm
+   * waits long enough for its nodes to use {@link #MAX_IF_BUSY}.
+   */
   private static final Duration SPREAD_OF_MANY = Duration.ofMillis(500);
 
   private final Chance chance;
@@ -32,25 +42,31 @@ final class Backoff {
     this.chance = chance;
   }
 
-  /** Begins with the shortest wait again. */
+  /** Resets the delay and the registration timeout to their initial values. */
   void reset() {
     range = Duration.ZERO;
     spread = Duration.ZERO;
     unanswered = 0;
   }
 
-  /** Widens the next wait, so that the nodes of a lost leader do not all come at once. */
+  /**
+   * Sets the period over which the next attempt is randomly spread, so that the nodes of a failed
+   * leader do not all reconnect at once.
+   */
   void spreadOver(@Nullable Duration time) {
     spread = Objects.requireNonNullElse(time, Duration.ZERO);
     amongFew = spread.compareTo(SPREAD_OF_MANY) < 0;
   }
 
-  /** The next attempt is for a reason of this node alone, so it need not give way to others. */
+  /**
+   * Cancels the random spread for the next attempt. This is used when only this node reconnects, so
+   * there is no rush of other nodes to avoid.
+   */
   void skipSpread() {
     spread = Duration.ZERO;
   }
 
-  /** The wait before the next attempt. */
+  /** Returns the delay before the next attempt, and increases the range for later attempts. */
   Duration next(NodeTiming timing) {
     Duration longest = timing.maxBackoff();
     range = shorter(FIRST.plus(range.multipliedBy(2)), longest);
@@ -62,17 +78,20 @@ final class Backoff {
     return wait;
   }
 
-  /** A connection was closed before its registration had an answer. */
+  /**
+   * Records that the manager closed the connection after {@code waited} without answering the
+   * registration.
+   */
   void closedAfter(Duration waited) {
     busy = !amongFew && waited.compareTo(QUEUED) >= 0;
   }
 
-  /** A registration has had no answer within its {@link #limit}. */
+  /** Records that a registration was not answered within its {@link #limit}. */
   void timedOut() {
     unanswered++;
   }
 
-  /** How long the next registration waits for its answer. */
+  /** Returns how long the next registration waits for an answer. */
   Duration limit(NodeTiming timing) {
     return timing.registrationTimeout(unanswered);
   }

@@ -24,8 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for work that blocks, which a runtime keeps away from its loop: nothing ever waits for a
- * thread, and each is gone after some idle seconds. Thread-safe.
+ * An executor for blocking work, which a runtime uses to keep calls to engines, files and processes
+ * off its loop.
+ *
+ * <p>The executor owns a set of worker threads. It starts a new thread whenever no idle thread is
+ * available, and a thread exits after ten idle seconds. Work therefore never waits behind other
+ * work, but the number of threads is unbounded. This class is thread-safe.
  */
 public final class BlockingWork implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BlockingWork.class);
@@ -43,10 +47,10 @@ public final class BlockingWork implements Executor, AutoCloseable {
   private boolean closed;
 
   /**
-   * Without any thread yet.
+   * Creates an executor, which starts no thread until work is submitted.
    *
-   * @param name name of the threads
-   * @param loop on which time limits are watched
+   * @param name the name of the worker threads
+   * @param loop the loop that runs the timers for time limits
    */
   public BlockingWork(Time time, String name, Loop loop) {
     this.threads = time.newThreads(name);
@@ -54,9 +58,9 @@ public final class BlockingWork implements Executor, AutoCloseable {
   }
 
   /**
-   * Runs {@code work} on a thread that does nothing else meanwhile.
+   * Runs {@code work} on an idle or new worker thread.
    *
-   * @throws RejectedExecutionException if this is closed
+   * @throws RejectedExecutionException if {@link #close} or {@link #finish} has been called
    */
   @Override
   public void execute(Runnable work) {
@@ -89,7 +93,8 @@ public final class BlockingWork implements Executor, AutoCloseable {
           LOG.error("work of a runtime failed", fault);
         }
       }
-      Thread.interrupted(); // an interruption was meant for the work, not for the next
+      // Clear the interrupt flag so that it does not affect the next piece of work.
+      Thread.interrupted();
     }
   }
 
@@ -126,7 +131,10 @@ public final class BlockingWork implements Executor, AutoCloseable {
     }
   }
 
-  /** The outcome of {@code work}; fails if this is closed. */
+  /**
+   * Runs {@code work} on a worker thread and returns its result. The future fails if this executor
+   * is closed.
+   */
   public <T> CompletableFuture<T> call(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     submit(work, result);
@@ -134,8 +142,8 @@ public final class BlockingWork implements Executor, AutoCloseable {
   }
 
   /**
-   * The outcome of {@code work}; fails if this is closed. Completing it from outside interrupts the
-   * work.
+   * Runs {@code work} on a worker thread and returns its result. Completing or cancelling the
+   * returned future interrupts the work. The future fails if this executor is closed.
    */
   public <T> CompletableFuture<T> callUntilDone(Callable<T> work) {
     CompletableFuture<T> own = new CompletableFuture<>();
@@ -151,8 +159,9 @@ public final class BlockingWork implements Executor, AutoCloseable {
   }
 
   /**
-   * The outcome of {@code work}; if it takes longer than {@code limit} its thread is interrupted
-   * and {@code late} takes its place.
+   * Runs {@code work} on a worker thread and returns its result. If the work takes longer than
+   * {@code limit}, its thread is interrupted and the future completes with the value from {@code
+   * late}.
    */
   public <T> CompletableFuture<T> callWithin(Duration limit, Callable<T> work, Supplier<T> late) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -187,7 +196,10 @@ public final class BlockingWork implements Executor, AutoCloseable {
     return task;
   }
 
-  /** Takes no more work, and lets what it has taken come to its end; idle threads are gone then. */
+  /**
+   * Stops accepting new work, and lets the accepted work run to completion. This method waits
+   * briefly for idle threads to exit, but does not wait for running work.
+   */
   public void finish() {
     List<Thread> over;
     lock.lock();
@@ -201,7 +213,10 @@ public final class BlockingWork implements Executor, AutoCloseable {
     join(over);
   }
 
-  /** Interrupts what runs and waits, within bounds, until it has ended. Idempotent. */
+  /**
+   * Discards queued work, interrupts running work, and waits up to two seconds for the threads to
+   * exit. This method is idempotent.
+   */
   @Override
   public void close() {
     List<Thread> all;

@@ -15,9 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The node's end of a TCP connection to a task. For use on the agent's loop only. */
+/**
+ * The node's end of a stream that carries a TCP connection to one of its tasks. This class is
+ * confined to the agent's loop.
+ */
 final class ConnectionStream implements TaskStreams.OpenStream {
-  /** How long a task may take to read what a client has sent before it closed. */
+  /**
+   * How long a task may take to read the remaining input after the client has closed the
+   * connection.
+   */
   private static final Duration LINGER = Duration.ofSeconds(10);
 
   private final Loop loop;
@@ -105,7 +111,10 @@ final class ConnectionStream implements TaskStreams.OpenStream {
             loop);
   }
 
-  /** The runtime closes it once the task has got all of it. */
+  /**
+   * The client's data on its way to the task. The runtime closes this stream once it has delivered
+   * all of the data.
+   */
   private final class Input extends FilterInputStream {
     Input() {
       super(input);

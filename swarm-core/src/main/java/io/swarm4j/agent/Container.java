@@ -18,161 +18,209 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runs one task, in whichever way: a container, a process, a piece of Java code.
+ * The runtime's handle for one task. Depending on the {@link Runtime}, the task may be a container,
+ * a process or Java code in this JVM.
  *
- * <p>The agent calls {@link #prepare}, {@link #start}, then waits for {@link #exit}; {@link #stop}
- * and {@link #remove} may come at any time, also while an earlier call is in progress. Thread-safe;
- * no method blocks. Stages fail with {@link TaskFailure}.
+ * <p>The agent calls {@link #prepare} and {@link #start}, and then waits for {@link #exit}. It may
+ * call {@link #stop} and {@link #remove} at any time, even while an earlier call is in progress.
+ * {@link SteppedContainer} implements these ordering rules and is the easiest base class for a new
+ * runtime.
+ *
+ * <p>The agent calls these methods on its loop, and may also stop a task from another thread.
+ * Implementations must therefore be thread-safe, and no method may block. A stage that fails does
+ * so with a {@link TaskFailure}.
  */
 public interface Container {
 
-  /** The task that it runs. */
+  /** Returns the id of the task that this container runs. */
   TaskId task();
 
-  /** Fetches and sets up all that is needed to start at once. */
+  /**
+   * Fetches and sets up everything that the task needs, such as its image, so that {@link #start}
+   * can run without delay.
+   */
   CompletionStage<Void> prepare();
 
   /**
-   * Starts; completes once it has started. One that {@link Runtime#recover} has found does not
-   * start again: it only tells how it runs, with the secrets and configs that it was given.
+   * Starts the task, and returns a stage that completes once the task has started.
+   *
+   * <p>A container that {@link Runtime#recover} has returned is not started again. Its stage only
+   * reports the container's status, including the versions of the secrets and configs that it was
+   * given.
    */
   CompletionStage<ContainerStatus> start();
 
   /**
-   * Completes when what was started has ended, by itself or not; the same stage for every call.
-   * Fails with {@link TaskFailure} once it is certain that nothing will ever start.
+   * Returns a stage that completes when the task has exited, whether on its own or because it was
+   * stopped. Every call returns the same stage. The stage fails with a {@link TaskFailure} once it
+   * is certain that the task will never start.
    */
   CompletionStage<Exit> exit();
 
   /**
-   * Asks it to end, and ends it by force after {@code grace}; completes once it has ended. Also
-   * right before or without {@link #start}, which then never happens. Idempotent; a shorter grace
-   * replaces a longer one.
+   * Asks the task to stop, and kills it if it is still running after {@code grace}. The returned
+   * stage completes once the task has ended.
+   *
+   * <p>This method may be called before {@link #start}, in which case the task never starts. It may
+   * be called repeatedly, and a later call can only shorten the grace period.
    */
   CompletionStage<Void> stop(Duration grace);
 
   /**
-   * Removes all traces but those that {@code stop} already removed; implies a stop without grace.
-   * Idempotent.
+   * Kills the task if it is still running, and removes all of its remaining resources. This method
+   * is idempotent.
    */
   CompletionStage<Void> remove();
 
-  /** The health check that the image brings along, if the spec has none; known once prepared. */
+  /**
+   * Returns the health check that the task's image defines, which applies if the spec has none. The
+   * result is valid once {@link #prepare} has completed. By default, it is empty.
+   */
   default Optional<HealthCheck> imageHealth() {
     return Optional.empty();
   }
 
   /**
-   * Hears, on any thread and not too often, how the preparation comes along, such as how much of
-   * the image is there; later, as {@link Reason.AwaitingHealth}, what is known of why a declared
-   * port stays closed. To be set before {@link #prepare}.
+   * Registers a listener for progress messages. Call this method before {@link #prepare}. The
+   * default implementation ignores the listener.
+   *
+   * <p>During the preparation, the listener receives occasional updates, such as the progress of an
+   * image pull. After the start, it may receive a {@link Reason.AwaitingHealth} that explains why a
+   * declared port is still closed. The listener may be called on any thread.
    */
   default void onProgress(Consumer<Reason> listener) {}
 
   /**
-   * Hears, on any thread, at which address it is reached, where that shows or changes after {@link
-   * #start}: at once if it is known, and with each change.
+   * Registers a listener for the task's IP address, for runtimes in which the address becomes known
+   * or changes after {@link #start}. The listener is called on any thread, immediately if the
+   * address is known and again after each change. The default implementation ignores the listener.
    */
   default void onAddress(Consumer<Ip> listener) {}
 
   /**
-   * Hears, on any thread, of a program that others stop and start while its task continues: its
-   * exit code while it stands still, and null once it runs again.
+   * Registers a listener for a program that a client can stop and restart while its task continues,
+   * such as a standalone container. The listener receives the exit code when the program has
+   * stopped, and null when it is running. It may be called on any thread. The default
+   * implementation ignores the listener.
    */
   default void onStandstill(Consumer<@Nullable Integer> listener) {}
 
   /**
-   * Hears, on any thread, why it has not ended although its program has, or was killed: for example
-   * the name and stack of a thread that ignores interrupts. To be set before {@link #start}.
+   * Registers a listener that is notified if the task does not end although its program has exited
+   * or was killed. Call this method before {@link #start}. The default implementation ignores the
+   * listener.
+   *
+   * <p>The listener receives an explanation on any thread, for example the name and stack trace of
+   * a thread that ignores interrupts.
    */
   default void onLinger(Consumer<String> listener) {}
 
   /**
-   * Hears, on any thread, of each TCP port that it listens on: at once of those that are open, and
-   * later of every further one. To be called after {@link #start} has completed.
+   * Registers a listener for the TCP ports on which the task listens. The listener is called on any
+   * thread, immediately for each open port and later for each port that the task opens. Call this
+   * method after {@link #start} has completed. The default implementation ignores the listener.
    */
   default void onPort(Consumer<Integer> listener) {}
 
   /**
-   * The TCP ports that its image or service declares, or that its code has announced; empty if it
-   * is known to listen on all of them. The agent probes them until the task serves. To be called
+   * Returns the TCP ports that the agent should probe until the task listens on them. These are the
+   * ports that the image or service declares, or that the task's code has announced. The list is
+   * empty if the task is known to listen on all of them, which is the default. Call this method
    * after {@link #start} has completed.
    */
   default List<Integer> awaitedPorts() {
     return List.of();
   }
 
-  /** Whether it listens on a TCP port by now. By default, a probe connects to the port. */
+  /**
+   * Checks whether the task is listening on a TCP port. By default, this runs a TCP probe against
+   * the port.
+   */
   default CompletionStage<Boolean> listensOn(int port, Duration timeout) {
     return probe(new Probe.Tcp(port), timeout).thenApply(ProbeResult::healthy);
   }
 
   /**
-   * Follows a check that what runs the task does by itself, as a container engine does with
-   * commands.
+   * Subscribes to the results of a health check that the runtime runs itself, as a container engine
+   * does for command checks.
    *
-   * @param listener called on any thread with what was found before and from now on
-   * @return ends it; empty if such a check is left to {@link #probe}
+   * @param listener receives the latest result and all later results, on any thread
+   * @return a handle that ends the subscription. The result is empty if the agent must run the
+   *     check through {@link #probe}, which is the default
    */
   default Optional<AutoCloseable> followHealth(HealthCheck check, HealthListener listener) {
     return Optional.empty();
   }
 
-  /** Hears what health checks find. */
+  /** Receives the results of a health check that the runtime runs itself. */
   interface HealthListener {
-    /** A check has succeeded. */
+    /** Called when the health check has succeeded. */
     void healthy();
 
-    /** So many checks have failed in a row that the task counts as unhealthy. */
+    /**
+     * Called when the health check has failed so many times in a row that the task counts as
+     * unhealthy.
+     */
     void unhealthy(Reason.Unhealthy reason);
   }
 
   /**
-   * Does what a health probe wants, once; a probe that takes longer than {@code timeout} has
-   * failed, and so has one of a task that does not run.
+   * Runs a health probe once. The result is unhealthy if the probe takes longer than {@code
+   * timeout} or the task is not running.
    */
   CompletionStage<ProbeResult> probe(Probe probe, Duration timeout);
 
   /**
-   * Reads the output.
+   * Starts reading the task's output.
    *
-   * @param options from where, and whether to wait for more
-   * @param sink gets the lines in order, one call at a time, on any thread
-   * @return closes the reading
+   * @param options selects the lines, and whether to follow new output
+   * @param sink receives the lines in order, one call at a time, on any thread
+   * @return a handle that stops the reading when it is closed
    */
   AutoCloseable logs(LogOptions options, LogSink sink);
 
   /**
-   * Runs a command beside the task; its exit code is 127 if there is no such command. Its exit
-   * fails with {@link TaskFailure} if the task does not run, or if what is asked for, such as a
-   * terminal, is not to be had here.
+   * Runs an additional command in the task's environment, as {@code docker exec} does. The exit
+   * code is 127 if the command does not exist.
+   *
+   * <p>The interaction's exit stage fails with a {@link TaskFailure} if the task is not running, or
+   * if the runtime does not support a requested feature such as a terminal.
    */
   Interaction exec(ExecSpec spec, ExecStreams streams);
 
-  /** Runs a command without terminal; completes with its exit code. */
+  /**
+   * Runs a command in the task's environment without a terminal, and returns a stage that completes
+   * with its exit code.
+   */
   default CompletionStage<Integer> exec(List<String> command, ExecStreams streams) {
     return exec(ExecSpec.of(command), streams).exit();
   }
 
   /**
-   * Connects to the task's own input, if the spec keeps that open, and outputs from now on. Closing
-   * it lets the task run on.
+   * Attaches to the task's main program, as {@code docker attach} does. The streams receive the
+   * output that is written from now on, and provide input if the spec keeps stdin open. Closing the
+   * interaction does not stop the task. The default implementation follows the task's log and sends
+   * no input.
    */
   default Interaction attach(ExecStreams streams) {
     return new OutputAttachment(this, streams);
   }
 
   /**
-   * Replaces the content of some of its files while it runs, each of them as a whole; completes
-   * once the task can see it.
+   * Replaces the whole content of some of the running task's secret and config files. The returned
+   * stage completes once the task can see the new content. By default, the stage fails because the
+   * operation is not supported.
    *
-   * @param files known by kind and target
+   * @param files the new files, which are matched to the existing files by kind and target
    */
   default CompletionStage<Void> replaceFiles(List<TaskFile> files) {
     return unsupported("replaces no files of running tasks");
   }
 
-  /** Sends a signal such as {@code HUP} to what runs. */
+  /**
+   * Sends a signal, such as {@code HUP}, to the running task. By default, the returned stage fails
+   * because the operation is not supported.
+   */
   default CompletionStage<Void> signal(String name) {
     return unsupported("sends no signals");
   }
@@ -183,9 +231,10 @@ public interface Container {
   }
 
   /**
-   * Lists the processes of the running task.
+   * Lists the processes of the running task. By default, the returned stage fails because the
+   * operation is not supported.
    *
-   * @param options what {@code ps} is to show, such as {@code -ef}; only some runtimes heed them
+   * @param options the options for {@code ps}, such as {@code -ef}. Some runtimes ignore them
    */
   default CompletionStage<ProcessTable> processes(List<String> options) {
     String text = "the runtime of task " + task() + " tells no processes";
@@ -193,53 +242,63 @@ public interface Container {
   }
 
   /**
-   * Opens a TCP connection to a port of the running task, and completes once the task has accepted
-   * it. The input of {@code streams} is sent and then closed; what the task sends goes to the first
-   * output, which is closed at its end. The result exits when both directions have ended.
+   * Opens a TCP connection to a port of the running task. The returned stage completes once the
+   * task has accepted the connection. By default, the stage fails because the operation is not
+   * supported.
+   *
+   * <p>The stdin of {@code streams} is sent to the task and then closed. The task's data is written
+   * to stdout, which is closed when the data ends. The interaction exits when both directions have
+   * ended.
    */
   default CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     return unsupported("opens no connections to tasks");
   }
 
   /**
-   * What it uses now. Once it has ended, the stage is complete at once, with the last cumulative
-   * figures.
+   * Returns the task's current resource usage. After the task has ended, the returned stage is
+   * already complete and holds the final cumulative values.
    */
   CompletionStage<Usage> usage();
 
-  /** Whether {@link #usage} has its connections; otherwise balancers and its node count them. */
+  /**
+   * Returns whether {@link #usage} includes the task's connections. If it does not, which is the
+   * default, the load balancers and the node count the connections instead.
+   */
   default boolean countsConnections() {
     return false;
   }
 
   /**
-   * How it ended.
+   * Describes how a task has exited.
    *
-   * @param code exit code; 0 is success; 128 + n after signal n
-   * @param outOfMemory whether it was ended because it used too much memory
-   * @param message error text, empty if there is none
-   * @param reason why, as data; {@link Reason.Exited} if only the code tells
-   * @param result what it has answered; with one, a task of a job has completed even if it was
-   *     asked to stop. Null if there is none
+   * @param code the exit code, which is 0 for success and 128 + n after signal n
+   * @param outOfMemory whether the task was killed for using too much memory
+   * @param message the error message, or an empty string if there is none
+   * @param reason the cause in structured form, which is {@link Reason.Exited} if only the exit
+   *     code is known
+   * @param result the result that the task has returned, or null if there is none. A job's task
+   *     that has a result counts as completed, even if it was asked to stop
    */
   record Exit(
       int code, boolean outOfMemory, String message, Reason reason, @Nullable Payload result) {
 
-    /** An end without a result. */
+    /** Creates an exit without a result. */
     public Exit(int code, boolean outOfMemory, String message, Reason reason) {
       this(code, outOfMemory, message, reason, null);
     }
 
-    /** An end of which the code tells all that is known for sure. */
+    /**
+     * Creates an exit without a result, whose reason is {@link Reason.Exited} with the given code.
+     */
     public Exit(int code, boolean outOfMemory, String message) {
       this(code, outOfMemory, message, new Reason.Exited(code));
     }
   }
 
-  /** Outcome of a probe. */
+  /** The result of one run of a health probe. */
   record ProbeResult(boolean healthy, int exitCode, String output) {
 
-    /** The result of a probe that has not answered within its timeout. */
+    /** Returns the unhealthy result of a probe that did not finish within its timeout. */
     public static ProbeResult late(Duration timeout) {
       BigDecimal seconds = BigDecimal.valueOf(timeout.toMillis(), 3).stripTrailingZeros();
       return new ProbeResult(false, -1, "no answer within " + seconds.toPlainString() + " s");
@@ -247,18 +306,19 @@ public interface Container {
   }
 
   /**
-   * What a task uses.
+   * The resource usage of a task.
    *
-   * @param cpuNanos CPU time used so far, in nanoseconds
-   * @param memoryBytes memory in use
-   * @param processes processes or threads
-   * @param openConnections connections from clients that are open; see {@link #countsConnections}
-   * @param connections connections from clients so far
+   * @param cpuNanos the CPU time used so far, in nanoseconds
+   * @param memoryBytes the memory in use, in bytes
+   * @param processes the number of processes or threads
+   * @param openConnections the number of open client connections, if the runtime {@linkplain
+   *     #countsConnections counts connections}
+   * @param connections the total number of client connections so far
    */
   record Usage(
       long cpuNanos, long memoryBytes, long processes, long openConnections, long connections) {
 
-    /** Of a task whose runtime does not count connections. */
+    /** Creates the usage of a task whose runtime does not count connections. */
     public Usage(long cpuNanos, long memoryBytes, long processes) {
       this(cpuNanos, memoryBytes, processes, 0, 0);
     }

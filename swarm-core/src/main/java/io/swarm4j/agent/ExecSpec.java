@@ -10,19 +10,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command to be run beside a task.
+ * Describes a command to run in a running task, as with {@code docker exec}.
  *
- * @param command the command and its arguments
- * @param env variables on top of the task's own
- * @param workingDir where it runs; null for the task's working directory
- * @param user user name or id, optionally {@code user:group}; null for the task's user
- * @param stdin whether it gets input; without it reads the end at once
- * @param tty whether it runs on a terminal of its own; all output then comes as standard output
- * @param size size of that terminal; null leaves it to the runtime
- * @param actor on whose behalf it runs, for the access policy and the audit trail; empty for the
- *     program that holds the swarm
- * @param processes whether the node is to list the processes of the task, see {@link ProcessTable};
- *     {@code command} then says with which options, and is what a node runs that can not do so
+ * <pre>{@code
+ * ExecSpec spec = ExecSpec.builder().command(List.of("ls", "-l")).workingDir("/data").build();
+ * }</pre>
+ *
+ * @param command the command and its arguments, which must not be empty
+ * @param env environment variables in addition to the task's own
+ * @param workingDir the working directory, or null to use the task's
+ * @param user the user name or id, optionally as {@code user:group}, or null to use the task's user
+ * @param stdin whether the command receives input. If false, its standard input is empty
+ * @param tty whether the command runs in its own terminal, in which case all output arrives on
+ *     standard output
+ * @param size the size of the terminal, or null to let the runtime choose. A size requires {@code
+ *     tty}
+ * @param actor the caller on whose behalf the command runs, for the access policy and the audit
+ *     trail. It is empty for the application that embeds the swarm
+ * @param processes whether the node lists the task's processes as a {@link ProcessTable} instead of
+ *     running the command. The arguments of {@code command} are then the options for {@code ps}. A
+ *     node that does not support this flag runs {@code command} instead
  */
 @RecordBuilder
 public record ExecSpec(
@@ -37,7 +44,7 @@ public record ExecSpec(
     boolean processes)
     implements ExecSpecBuilder.With {
 
-  /** A command that is run. */
+  /** Creates the spec of an ordinary command, with {@code processes} set to false. */
   public ExecSpec(
       List<String> command,
       Map<String, String> env,
@@ -70,17 +77,25 @@ public record ExecSpec(
         .orThrow();
   }
 
-  /** A command with input, without terminal. */
+  /**
+   * Returns the spec of a command that receives input and has no terminal.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if the command is empty
+   */
   public static ExecSpec of(List<String> command) {
     return ExecSpecBuilder.builder().command(command).stdin(true).build();
   }
 
-  /** A command with input, without terminal. */
+  /**
+   * Returns the spec of a command with the given words, which receives input and has no terminal.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if the command is empty
+   */
   public static ExecSpec of(String... command) {
     return of(List.of(command));
   }
 
-  /** Starts from nothing: no input, no terminal. */
+  /** Returns an empty builder. By default, the command has no input and no terminal. */
   public static ExecSpecBuilder builder() {
     return ExecSpecBuilder.builder();
   }

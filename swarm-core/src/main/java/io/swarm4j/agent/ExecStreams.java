@@ -4,12 +4,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * Input and outputs of a command that runs beside a task; the command's runtime reads and writes
- * them on its own threads.
+ * The standard input, output and error streams of a command that runs in a task. The runtime reads
+ * and writes the streams on its own threads.
  */
 public record ExecStreams(InputStream stdin, OutputStream stdout, OutputStream stderr) {
 
-  /** No input, outputs dropped. */
+  /** Returns streams that provide no input and discard all output. */
   public static ExecStreams none() {
     return new ExecStreams(
         InputStream.nullInputStream(),

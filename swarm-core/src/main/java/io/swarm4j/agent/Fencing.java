@@ -22,12 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the tasks that must not keep running while their node has no contact with a leader. For use
- * on the agent's loop only.
+ * Stops the tasks that must not keep running while their node has no contact with a leader. These
+ * are fenced tasks, which must never run alongside their replacement, and tasks with a {@code
+ * StopAfter} disconnect policy.
  *
- * <p>Each such task has a {@link TaskLease}, counted from the moment at which the node sent the
- * latest message that was answered; the leader counts from the later moment at which it heard it. A
- * watchdog stops the container of an expired lease even while the agent's loop is blocked.
+ * <p>This class owns a {@link TaskLease} and a timer for each such task. The node counts a lease
+ * from the moment at which it sent its latest acknowledged message. The leader counts from the
+ * later moment at which it received that message, so the lease always expires on the node first.
+ * The cost is that a healthy task is stopped whenever no leader is reachable for the length of a
+ * lease.
+ *
+ * <p>This class is confined to the agent's loop. Only the timers may run on a separate watchdog
+ * loop, so that a container is stopped even while the agent's loop is blocked.
  */
 final class Fencing {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -39,10 +45,16 @@ final class Fencing {
   private Loop watchdog;
   private NodeTiming timing = NodeTiming.of(ClusterSpec.DEFAULT);
 
-  /** When the node sent the latest message that a leader has answered. */
+  /**
+   * The time at which the node sent the latest message that a leader has acknowledged. {@code
+   * StopAfter} policies count from this time.
+   */
   private MonotonicTime answered;
 
-  /** The latest moment for which such a leader was also confirmed by a majority. */
+  /**
+   * The latest time at which the node was in contact with a leader that a majority had confirmed.
+   * The leases of fenced tasks count from this time.
+   */
   private MonotonicTime confirmed;
 
   private boolean warned;
@@ -55,21 +67,25 @@ final class Fencing {
     this.confirmed = answered.minus(Duration.ofDays(365));
   }
 
-  /** Runs the timers of leases on another loop; before the first task. */
+  /**
+   * Moves the lease timers to a separate loop. This must be called before the first task starts.
+   */
   void watchOn(Loop newWatchdog) {
     watchdog = newWatchdog;
   }
 
-  /** The swarm's timing as the leader last told it. */
+  /** Returns the swarm's timing settings, as last received from the leader. */
   NodeTiming timing() {
     return timing;
   }
 
   /**
-   * A leader has answered.
+   * Renews all leases because the leader has acknowledged a registration or heartbeat.
    *
-   * @param sent when this node sent what was answered
-   * @param unconfirmed for how long the leader may have been replaced without knowing
+   * @param sent the time at which this node sent the acknowledged message
+   * @param unconfirmed how long ago a majority last confirmed the leader, or null if the leader
+   *     does not say. The leader may have been replaced during that time, so it is deducted from
+   *     the leases of fenced tasks
    */
   void renew(NodeTiming told, MonotonicTime sent, @Nullable Duration unconfirmed) {
     timing = told;
@@ -79,7 +95,7 @@ final class Fencing {
     guards.values().forEach(Guard::renew);
   }
 
-  /** Lets the fenced tasks try again that were not admitted. */
+  /** Retries the start of the fenced tasks that {@link #admit} has held back. */
   void resume() {
     List<TaskRun> again = List.copyOf(waiting);
     waiting.clear();
@@ -87,9 +103,11 @@ final class Fencing {
   }
 
   /**
-   * Whether a prepared task may start now. A fenced one gets its lease with that.
+   * Returns whether a prepared task may start now. A fenced task may start only while the node's
+   * lease is valid, and then gets its own lease. Otherwise the task waits for {@link #resume}.
    *
-   * @param current whether its assignment is of the open session; an older one may be outdated
+   * @param current whether the open session has delivered its assignments. An assignment from an
+   *     earlier session may be outdated
    */
   boolean admit(TaskRun run, boolean current) {
     if (!run.isFenced()) {
@@ -103,7 +121,11 @@ final class Fencing {
     return false;
   }
 
-  /** A task has heard what is wanted of it. One that was found running needs no admission. */
+  /**
+   * Gives a task a lease after an assignment, if the task needs one and has none yet. This covers
+   * tasks with a {@code StopAfter} policy, and fenced tasks that were adopted while running and so
+   * never passed {@link #admit}.
+   */
   void assigned(TaskRun run) {
     boolean minds =
         run.isFenced()
@@ -114,13 +136,16 @@ final class Fencing {
     }
   }
 
-  /** Why a task has to stop, if its lease has expired; else null. */
+  /**
+   * Returns the cause with which a task must be stopped if its lease has expired, and null
+   * otherwise.
+   */
   @Nullable StopCause expiry(TaskRun run) {
     Guard guard = guards.get(run);
     return guard == null || guard.lease.isHeld() ? null : guard.cause;
   }
 
-  /** A task has ended, or is gone from the node. */
+  /** Discards the lease and timer of a task that has ended or was removed from the node. */
   void release(TaskRun run) {
     waiting.remove(run);
     Guard guard = guards.remove(run);
@@ -168,7 +193,7 @@ final class Fencing {
     guard.run.stop(guard.cause);
   }
 
-  /** The lease of one task, and its timer. */
+  /** The lease of one task, and the timer that stops the task when the lease expires. */
   private final class Guard {
     private final TaskRun run;
     private final Container container;
@@ -191,7 +216,11 @@ final class Fencing {
       }
     }
 
-    /** On the watchdog. The timer only asks the lease, so no order of events can lose an expiry. */
+    /**
+     * Stops the container if the lease has expired, and otherwise schedules the next check. This
+     * runs on the watchdog loop. Only the lease decides whether it has expired, so no race between
+     * a renewal and the timer can hide an expiry.
+     */
     void check() {
       timer.cancel();
       if (released) {

@@ -7,13 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Which versions of secrets and configs a running task has, and which of them it shall have. */
+/**
+ * Compares the secret and config versions of a running task with the versions that it should have,
+ * and updates its files.
+ */
 final class FileVersions {
   private static final String HANG_UP = "HUP";
 
   private FileVersions() {}
 
-  /** Files that are to be replaced while the task runs. */
+  /**
+   * Returns the wanted files whose version the task does not have yet, and whose change policy
+   * updates running tasks.
+   */
   static List<TaskFile> outdated(List<TaskFile> wanted, List<PayloadVersion> inPlace) {
     return wanted.stream()
         .filter(
@@ -24,7 +30,9 @@ final class FileVersions {
         .toList();
   }
 
-  /** The versions in place once {@code news} have taken the place of others. */
+  /**
+   * Returns the versions that the task has after {@code news} have replaced their older versions.
+   */
   static List<PayloadVersion> after(List<PayloadVersion> inPlace, List<TaskFile> news) {
     List<PayloadVersion> fresh = TaskFile.versions(news);
     List<PayloadVersion> all = new ArrayList<>(fresh);
@@ -36,7 +44,10 @@ final class FileVersions {
     return all;
   }
 
-  /** Replaces files, and tells the task where that is wanted. */
+  /**
+   * Replaces files in a running task, and then sends it SIGHUP if the change policy of any of the
+   * files requires that.
+   */
   static CompletionStage<Void> replace(Container container, List<TaskFile> news) {
     boolean signal = news.stream().anyMatch(file -> file.onChange() == ChangePolicy.SIGNAL);
     CompletionStage<Void> replaced = container.replaceFiles(news);

@@ -11,11 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a task that has ended by itself, from its last one. */
+/**
+ * Builds the final status of a task that has exited or failed without being stopped by the agent.
+ */
 final class FinalStatus {
   private FinalStatus() {}
 
-  /** Its program has exited. */
+  /**
+   * Returns the final status of a task whose program has exited. The state is {@code COMPLETE} for
+   * exit code 0 without a start failure, and {@code FAILED} otherwise.
+   */
   static TaskStatus exited(TaskStatus last, Instant now, Exit exit) {
     if (exit.code() != 0) {
       String detail = exit.outOfMemory() ? "out of memory" : exit.message();
@@ -28,7 +33,10 @@ final class FinalStatus {
         : of(last, now, TaskState.COMPLETE, "finished", "", exit.reason());
   }
 
-  /** A step of its runtime has failed. */
+  /**
+   * Returns the final status of a task for which a runtime operation has failed. The state is
+   * {@code REJECTED} if the task had not reached {@code STARTING}, and {@code FAILED} otherwise.
+   */
   static TaskStatus failed(TaskStatus last, Instant now, Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -43,8 +51,8 @@ final class FinalStatus {
   }
 
   /**
-   * Adds how the container has ended, if that is known. A task of a job that has left a result has
-   * completed, whatever made it end.
+   * Adds the container's exit code to a final status, if the code is known. A job's task that has
+   * returned a result becomes {@code COMPLETE}, regardless of why it ended.
    */
   static TaskStatus withExit(TaskStatus end, Container container, boolean job) {
     CompletableFuture<Exit> stage = container.exit().toCompletableFuture();

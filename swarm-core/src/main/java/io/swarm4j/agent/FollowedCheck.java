@@ -11,7 +11,10 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A check that what runs the task does by itself; brings what it finds onto the loop. */
+/**
+ * A health check that the runtime runs itself. This class receives the check's results on any
+ * thread and forwards them to the agent's loop.
+ */
 final class FollowedCheck implements RunningCheck, Container.HealthListener {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedCheck.class);
 
@@ -31,7 +34,10 @@ final class FollowedCheck implements RunningCheck, Container.HealthListener {
     this.listener = listener;
   }
 
-  /** Follows {@code check}; empty if the container leaves it to its agent. */
+  /**
+   * Subscribes to the runtime's results for {@code check}. The result is empty if the runtime does
+   * not run the check, so that the agent must probe the task itself.
+   */
   static Optional<RunningCheck> of(
       Loop loop,
       Container container,

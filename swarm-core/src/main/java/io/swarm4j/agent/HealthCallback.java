@@ -1,12 +1,15 @@
 package io.swarm4j.agent;
 
-/** A health check that the embedding program provides, asked through a callback probe. */
+/**
+ * A health check that the embedding application implements in Java. It is registered with a runtime
+ * under a name, by which a task's callback probe refers to it.
+ */
 @FunctionalInterface
 public interface HealthCallback {
 
   /**
-   * Whether the task is healthy; an exception means that it is not. May block: it is interrupted
-   * when the probe's time is over.
+   * Returns whether the task is healthy. An exception counts as unhealthy. The method may block,
+   * and is interrupted when the probe times out.
    */
   boolean isHealthy(TaskContext task) throws Exception;
 }

@@ -18,11 +18,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All health checks of a running task, and what they mean together.
+ * Runs all health checks of one task and combines their results. This class is confined to the
+ * agent's loop.
  *
- * <p>The startup check comes first, the others wait for its success. A task has passed, and may get
- * traffic, once its Docker-style check and its readiness check have succeeded. A failed readiness
- * check withdraws it for as long as it fails; any other check that fails ends it.
+ * <p>The startup check runs first, and the other checks begin once it has succeeded. The task may
+ * receive traffic once its Docker-style health check and its readiness check have succeeded. While
+ * the readiness check fails, the task keeps running but receives no traffic. If any other check
+ * fails, the task is stopped.
  */
 final class HealthChecks implements AutoCloseable {
   private static final String HEALTH = "health";
@@ -40,18 +42,23 @@ final class HealthChecks implements AutoCloseable {
   private boolean passed;
   private long results;
 
-  /** Whether a task that has passed keeps running when it becomes unhealthy, as under Compose. */
+  /**
+   * Whether the task keeps running if it becomes unhealthy after it has passed its checks, as it
+   * would under Docker Compose.
+   */
   private boolean tolerant;
 
-  /** Who hears what the checks find out; each method is called on the loop. */
+  /** Receives the combined results of the health checks on the agent's loop. */
   interface Listener {
-    /** The health is another than before. */
+    /** Called when the task's health has changed. */
     void changed(TaskHealth health);
 
-    /** The task may get traffic; called once. */
+    /** Called once, when the task has first passed its checks and may receive traffic. */
     void passed();
 
-    /** The task must end; called once, and nothing after it. */
+    /**
+     * Called once, when a check has failed and the task must be stopped. No further calls follow.
+     */
     void failed(Reason.Unhealthy reason);
   }
 
@@ -65,11 +72,12 @@ final class HealthChecks implements AutoCloseable {
   }
 
   /**
-   * The checks of a task whose program has started, of which none is probed yet; null if it has
-   * none.
+   * Returns the health checks for a task that has started, or null if the task has none. Probing
+   * begins with {@link #start}.
    *
-   * @param service what the task runs
-   * @param known its health, if it had passed in a previous incarnation of the agent
+   * @param service the spec that the task runs
+   * @param known the task's last known health if it had passed its checks before the agent
+   *     restarted, and null otherwise
    */
   static @Nullable HealthChecks of(
       Loop loop,
@@ -97,12 +105,12 @@ final class HealthChecks implements AutoCloseable {
     }
   }
 
-  /** What is known so far. */
+  /** Returns the task's most recently published health. */
   TaskHealth health() {
     return health;
   }
 
-  /** Begins to probe. */
+  /** Starts the startup check, or all checks if the task has no startup check. */
   void start() {
     if (checks.containsKey(STARTUP)) {
       monitor(STARTUP);
@@ -136,7 +144,10 @@ final class HealthChecks implements AutoCloseable {
     return new HealthMonitor(loop, container, name, check, known, this::judged);
   }
 
-  /** The checks that hold traffic back until they have succeeded. */
+  /**
+   * Returns the checks that must succeed before the task receives traffic, which are all except the
+   * liveness check.
+   */
   private List<RunningCheck> gates() {
     return monitors.stream().filter(monitor -> !monitor.name().equals(LIVENESS)).toList();
   }
@@ -197,7 +208,10 @@ final class HealthChecks implements AutoCloseable {
   }
 
   /**
-   * Failures of the start period change no state, but say why a project waits; ever more rarely.
+   * Returns whether the health of a starting Compose task should be published because the check's
+   * output has changed. Failures during the start period do not change the state, but explain why
+   * the project is waiting. To limit updates, only the 1st, 2nd, 4th, 8th and so on result is
+   * considered.
    */
   private boolean hasNewCause() {
     List<TaskHealth.Result> known = health.log();

@@ -15,12 +15,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One health check of a task, probed as Docker does: first after one interval, healthy on the first
- * success, unhealthy after {@code retries} failures in a row; failures during the start period do
- * not count until a probe has succeeded. It runs until it is closed.
+ * Runs one health check of a task periodically, with Docker's rules, until the monitor is closed.
  *
- * <p>One probe at a time: a runtime that does not answer gets no further ones, and each that is due
- * has failed.
+ * <p>The first probe runs after one interval. The task is healthy after the first success, and
+ * unhealthy after {@code retries} consecutive failures. Failures during the start period are not
+ * counted until a probe has succeeded.
+ *
+ * <p>Only one probe runs at a time. While the runtime has not answered a probe, each further probe
+ * that is due counts as failed without being run.
  */
 final class HealthMonitor implements RunningCheck {
   private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
@@ -28,7 +30,10 @@ final class HealthMonitor implements RunningCheck {
   private static final Duration DEFAULT_START_INTERVAL = Duration.ofSeconds(5);
   private static final int DEFAULT_RETRIES = 3;
 
-  /** How long after the time-out, which the runtime is to watch, it is counted as silent. */
+  /**
+   * How long the monitor waits beyond the probe's timeout, which the runtime should enforce, before
+   * it counts the probe as failed.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final int SILENT = -1;
@@ -47,11 +52,11 @@ final class HealthMonitor implements RunningCheck {
   private boolean closed;
 
   /**
-   * Begins to probe.
+   * Creates the monitor and schedules its first probe.
    *
-   * @param name name of the check in results
-   * @param verdict what is known from a previous incarnation of the agent, or STARTING
-   * @param listener told of each result, once the verdict has taken it into account
+   * @param name the name of the check in its results
+   * @param verdict the state that is known from before a restart of the agent, or {@code STARTING}
+   * @param listener receives each result after the verdict has been updated
    */
   HealthMonitor(
       Loop loop,

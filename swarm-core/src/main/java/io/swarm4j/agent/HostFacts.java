@@ -12,21 +12,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What can be said of the machine that this JVM runs on. */
+/**
+ * Describes the machine on which this JVM runs, for runtimes that run tasks on the same machine.
+ */
 public final class HostFacts {
   private HostFacts() {}
 
   /**
-   * Host name, platform, CPUs and memory of this machine, as far as this JVM may use them.
+   * Returns a node description with this machine's hostname and platform, and the CPUs that are
+   * available to this JVM. The memory is the machine's total memory on Linux, and the JVM's maximum
+   * heap size elsewhere.
    *
-   * @param engineVersion name and version of the runtime
+   * @param engineVersion the name and version of the runtime
    */
   public static NodeDescription describe(String engineVersion) {
     return new NodeDescription(
         hostname(), platform(), resources(), engineVersion, Map.of(), List.of());
   }
 
-  /** Operating system and architecture under the names that images use. */
+  /**
+   * Returns this machine's operating system and architecture under the names that container images
+   * use, such as {@code linux} and {@code amd64}.
+   */
   public static Platform platform() {
     return new Platform(
         os(System.getProperty("os.name", "")), architecture(System.getProperty("os.arch", "")));
@@ -40,7 +47,10 @@ public final class HostFacts {
     return lower.startsWith("mac") ? "darwin" : lower;
   }
 
-  /** The name of an architecture that images use. */
+  /**
+   * Converts the name of a CPU architecture to the name that container images use, for example
+   * {@code x86_64} to {@code amd64}.
+   */
   public static String architecture(String name) {
     return Platform.imageArchitecture(name);
   }
@@ -50,7 +60,10 @@ public final class HostFacts {
     return Resources.of(cpus, Memory.TOTAL);
   }
 
-  /** Read once: it takes a good part of the start of a small swarm. */
+  /**
+   * Caches the machine's memory size, because reading it takes a noticeable part of a small swarm's
+   * startup time.
+   */
   private static final class Memory {
     private static final long TOTAL = memory();
   }
@@ -75,7 +88,7 @@ public final class HostFacts {
         return name;
       }
     } catch (IOException notLinux) {
-      // asked in the portable, slower way below
+      // Fall back to the portable but slower lookup below.
     }
     try {
       return InetAddress.getLocalHost().getHostName();

@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 
 /**
- * Input for a command or a task, as it comes from elsewhere; what was read is granted anew.
- * Thread-safe; a read waits for more, or for the end.
+ * An input stream for a command or task that is fed with data from a client. As the data is read,
+ * the pipe grants the sender credit for more. This class is thread-safe, and a read blocks until
+ * data arrives or the input ends.
  */
 public final class InputPipe extends InputStream {
   private static final long GRANT = ToTask.FIRST_INPUT_CREDIT / 2;
@@ -20,15 +21,18 @@ public final class InputPipe extends InputStream {
   private boolean ended;
 
   /**
-   * Without input so far.
+   * Creates an empty pipe.
    *
-   * @param grant told how many bytes there is room for again
+   * @param grant receives the number of additional bytes that the sender may send
    */
   public InputPipe(LongConsumer grant) {
     this.grant = grant;
   }
 
-  /** More input, of which the caller keeps no more under way than was granted. */
+  /**
+   * Appends data to the pipe. The pipe has no size limit of its own, so the caller must not send
+   * more than it has been granted.
+   */
   public void feed(byte[] bytes) {
     synchronized (lock) {
       if (!ended && bytes.length > 0) {
@@ -38,7 +42,7 @@ public final class InputPipe extends InputStream {
     }
   }
 
-  /** There is no more. */
+  /** Marks the end of the input. The reader sees the end after it has read the buffered data. */
   public void end() {
     synchronized (lock) {
       ended = true;
@@ -99,7 +103,7 @@ public final class InputPipe extends InputStream {
     }
   }
 
-  /** The reader has stopped reading. */
+  /** Closes the reading side and discards any buffered data. */
   @Override
   public void close() {
     synchronized (lock) {

@@ -4,44 +4,51 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A command under way beside a task, or a connection to the task itself. Thread-safe. */
+/**
+ * A handle for a command that runs in a task, or for an attachment or connection to the task.
+ * Implementations are thread-safe.
+ */
 public interface Interaction extends AutoCloseable {
 
   /**
-   * Completes with the exit code once the command, or the task, has ended and its output was
-   * written; fails if it never ran or was cut off.
+   * Returns a stage that completes with the exit code once the command or task has ended and its
+   * output has been written. The stage fails if the command could not be started or the connection
+   * was lost.
    */
   CompletionStage<Integer> exit();
 
-  /** Tells the terminal its new size; without one this does nothing. Does not block. */
+  /** Resizes the terminal. This method does nothing if there is no terminal, and does not block. */
   void resize(TerminalSize size);
 
   /**
-   * Ends a command by force, or lets go of a task that runs on. Idempotent; does not block. {@link
-   * #exit} completes all the same.
+   * Kills the command, or detaches from the task and leaves it running. The {@link #exit} stage
+   * still completes afterwards. This method is idempotent and does not block.
    */
   @Override
   void close();
 
-  /** What did not come about, and why. */
+  /**
+   * Returns an interaction that could not be started, whose exit stage has already failed with
+   * {@code cause}.
+   */
   static Interaction failed(Throwable cause) {
     return of(CompletableFuture.failedFuture(cause), () -> {});
   }
 
   /**
-   * One without a terminal.
+   * Returns an interaction without a terminal.
    *
-   * @param end what {@link #close} does; may be called more than once
+   * @param end the action that {@link #close} runs, possibly more than once
    */
   static Interaction of(CompletionStage<Integer> exit, Runnable end) {
     return of(exit, size -> {}, end);
   }
 
   /**
-   * One that may have a terminal.
+   * Returns an interaction whose terminal can be resized.
    *
-   * @param terminal gets its sizes
-   * @param end what {@link #close} does; may be called more than once
+   * @param terminal receives each new terminal size
+   * @param end the action that {@link #close} runs, possibly more than once
    */
   static Interaction of(
       CompletionStage<Integer> exit, Consumer<TerminalSize> terminal, Runnable end) {

@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The node's end of a command beside a task, or of a connection to the task itself. */
+/**
+ * The node's end of a stream that carries the input and output of an exec command or an attachment
+ * to a task.
+ */
 final class InteractiveStream implements TaskStreams.OpenStream {
   private static final int LARGEST_PIECE = 32 * 1024;
 
@@ -89,7 +92,7 @@ final class InteractiveStream implements TaskStreams.OpenStream {
     }
   }
 
-  /** One of the two outputs. */
+  /** Forwards the bytes of either stdout or stderr to the manager, in pieces of limited size. */
   private final class Writer extends OutputStream {
     private final LogSink.Stream stream;
 

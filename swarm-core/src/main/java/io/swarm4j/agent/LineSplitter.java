@@ -6,17 +6,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * Cuts a stream of bytes into lines.
+ * An output stream that splits the written bytes into lines and passes each line to a consumer.
  *
- * <p>A line that grows longer than 1 MiB comes in pieces, so that output without line ends cannot
- * fill the memory. Each piece but the last ends with the sign {@code …}, and no character is cut.
- * Thread-safe.
+ * <p>A line that is longer than 1 MiB is delivered in pieces, so that output without line breaks
+ * cannot exhaust the memory. Every piece except the last ends with {@code …}, and UTF-8 characters
+ * are never split. This class is thread-safe.
  */
 public final class LineSplitter extends OutputStream {
-  /** Bytes of the longest line that stays whole. */
+  /** The maximum length, in bytes, of a line that is delivered in one piece. */
   public static final int LONGEST_LINE = 1 << 20;
 
-  /** What follows on a piece whose line continues. */
+  /**
+   * The marker that is appended to a piece of a long line if the line continues in the next piece.
+   */
   public static final String GOES_ON = "…";
 
   private static final int MAX_CHARACTER = 4;
@@ -26,9 +28,9 @@ public final class LineSplitter extends OutputStream {
   private ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
 
   /**
-   * At the begin of a line.
+   * Creates a splitter.
    *
-   * @param lines gets each of them without its line end; may keep the array
+   * @param lines receives each line without its terminating newline, and may keep the array
    */
   public LineSplitter(Consumer<byte[]> lines) {
     this.lines = lines;
@@ -59,7 +61,10 @@ public final class LineSplitter extends OutputStream {
     unfinished.write(bytes, from, offset + length - from);
   }
 
-  /** Lets go of what there is but for a character that may not be complete yet. */
+  /**
+   * Delivers the buffered bytes as a piece of a long line. A trailing multi-byte character is held
+   * back for the next piece, because it may be incomplete.
+   */
   private void cut() {
     byte[] all = unfinished.toByteArray();
     int end = all.length;
@@ -67,7 +72,7 @@ public final class LineSplitter extends OutputStream {
       end--;
     }
     if (end > 0 && (all[end - 1] & 0x80) != 0) {
-      end--; // the first byte of a character that continues, or may do so
+      end--; // Also hold back the first byte of the multi-byte character.
     }
     unfinished = new ByteArrayOutputStream();
     unfinished.write(all, 0, end);
@@ -83,7 +88,8 @@ public final class LineSplitter extends OutputStream {
   private void emit() {
     lines.accept(unfinished.toByteArray());
     if (unfinished.size() > SMALL) {
-      unfinished = new ByteArrayOutputStream(); // one long line is not to take up memory for ever
+      // Replace the buffer, so that one long line does not retain memory forever.
+      unfinished = new ByteArrayOutputStream();
     } else {
       unfinished.reset();
     }

@@ -5,8 +5,8 @@ import java.time.Instant;
 /**
  * A line of a task's output.
  *
- * @param at when it was written
- * @param stream where it was written to
- * @param bytes its content without the line end
+ * @param at the time at which the line was written
+ * @param stream the stream to which the line was written
+ * @param bytes the content of the line, without its terminator
  */
 public record LogLine(Instant at, LogSink.Stream stream, byte[] bytes) {}

@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One reading of a task's log: runs when woken until it has delivered what there is. */
+/**
+ * Delivers the lines of a {@link TaskLog} to one sink. The reader runs on an executor whenever it
+ * is woken, and releases the thread once it has delivered all available lines.
+ */
 final class LogReader implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
@@ -14,7 +17,10 @@ final class LogReader implements Runnable {
   private final LogOptions options;
   private final LogSink sink;
 
-  /** Wake-ups not yet answered; the thread that raises it from zero runs the reader. */
+  /**
+   * The number of wake-ups that have not been processed yet. The thread that increments it from
+   * zero must schedule the reader.
+   */
   private final AtomicInteger wakeUps = new AtomicInteger();
 
   private final long snapshotEnd;
@@ -31,7 +37,10 @@ final class LogReader implements Runnable {
     this.snapshotEnd = storage.next();
   }
 
-  /** Notes that there may be something new; whether the caller must have it run. */
+  /**
+   * Records a wake-up, and returns whether the caller must submit this reader to an executor
+   * because it is not running already.
+   */
   boolean needsThread() {
     return !closed && wakeUps.getAndIncrement() == 0;
   }
@@ -62,7 +71,8 @@ final class LogReader implements Runnable {
       boolean last = log.hasEnded();
       LogStorage.Batch batch = storage.read(position);
       if (batch.afterLoss() && skip > 0) {
-        skip = surplus(); // some of those to skip have made room
+        // Some of the lines that were to be skipped have been evicted, so count them again.
+        skip = surplus();
       } else if (batch.afterLoss() && (position > 0 || snapshotEnd == 0)) {
         sink.lost();
       }
@@ -96,7 +106,10 @@ final class LogReader implements Runnable {
     }
   }
 
-  /** How many lines there are before the last ones that were asked for. */
+  /**
+   * Returns the number of matching lines that must be skipped so that only the requested tail is
+   * delivered.
+   */
   private long surplus() {
     return options.tail() < 0 ? 0 : Math.max(0, matching() - options.tail());
   }

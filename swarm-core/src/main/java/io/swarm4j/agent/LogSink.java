@@ -2,33 +2,37 @@ package io.swarm4j.agent;
 
 import java.time.Instant;
 
-/** Gets the output of a task, one call at a time, on threads that may block. */
+/**
+ * Receives the lines of a task's output. The methods are called one at a time, on threads that may
+ * block.
+ */
 public interface LogSink {
 
   /**
-   * A line.
+   * Receives the next line.
    *
-   * @param at when it was written
-   * @param stream where it was written to
-   * @param line its bytes without the line end; the receiver may keep the array
+   * @param at the time at which the line was written
+   * @param stream the stream to which the line was written
+   * @param line the content of the line without its terminator. The sink may keep the array
    */
   void line(Instant at, Stream stream, byte[] line);
 
   /**
-   * All that had been written when the reading began was handed over; what follows is new. Runtimes
-   * that cannot tell may leave the call out.
+   * Called once all lines that existed when the reading began have been delivered. A runtime that
+   * cannot detect this point may omit the call.
    */
   default void caughtUp() {}
 
   /**
-   * Lines are missing here: they had to make room for newer ones before they could be handed over.
+   * Called when lines are missing at this position, because they were evicted from the log before
+   * they could be delivered.
    */
   default void lost() {}
 
-  /** There is no more. Called once, unless the reading was closed before. */
+  /** Called once after the last line, unless the reading was closed first. */
   void end();
 
-  /** The two outputs of a task. */
+  /** The output stream to which a task has written a line. */
   enum Stream {
     STDOUT,
     STDERR

@@ -3,41 +3,44 @@ package io.swarm4j.agent;
 import java.util.List;
 
 /**
- * Where the output of one task is kept; when it is full the oldest lines make room.
+ * Stores the output of one task. When the storage is full, it evicts the oldest lines.
  *
- * <p>A line has a position; positions only grow. Thread-safe.
+ * <p>Each line has a position, and later lines have higher positions. Implementations must be
+ * thread-safe.
  */
 public interface LogStorage extends AutoCloseable {
 
-  /** Adds a line. */
+  /** Appends a line, and evicts the oldest lines if necessary. */
   void append(LogLine line);
 
-  /** The position that the next line will have. */
+  /** Returns the position that the next appended line will have. */
   long next();
 
   /**
-   * Some of the lines from {@code position} on, in order; those that had to make room are skipped.
+   * Returns a batch of consecutive lines that starts at {@code position}, or at the oldest
+   * remaining line if that position has been evicted.
    *
-   * @return an empty batch only if there is no line from there on
+   * @return the lines in order. The batch is empty only if there are no lines at or after the
+   *     position
    */
   Batch read(long position);
 
-  /** Removes all lines. Idempotent. */
+  /** Removes all lines. This method is idempotent. */
   @Override
   void close();
 
   /**
-   * Lines in a row.
+   * A sequence of consecutive lines from the storage.
    *
-   * @param next the position after the last of them
-   * @param afterLoss whether lines before them had to make room
+   * @param next the position after the last line of this batch
+   * @param afterLoss whether requested lines before this batch had already been evicted
    */
   record Batch(List<LogLine> lines, long next, boolean afterLoss) {
     public Batch {
       lines = List.copyOf(lines);
     }
 
-    /** Lines before which none is missing. */
+    /** Creates a batch that does not follow any evicted lines. */
     public Batch(List<LogLine> lines, long next) {
       this(lines, next, false);
     }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's end of a reading of a task's log. */
+/** The node's end of a stream that sends a task's log lines to a manager. */
 final class LogStream implements TaskStreams.OpenStream, LogSink {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
 

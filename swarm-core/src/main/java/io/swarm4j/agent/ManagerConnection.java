@@ -18,37 +18,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's session with the leader: registers, sends heartbeats, backs off and registers again. For
- * use on the agent's loop only, unless a method says otherwise.
+ * Maintains a node's session with the leader. It registers the node, sends heartbeats, and
+ * registers again with backoff when the session is lost.
+ *
+ * <p>This class owns the current link, the session id, the latest leader term and the sequence
+ * number of the next expected assignments. Lost assignments are not retransmitted. Instead, a gap
+ * in the sequence or too many unanswered heartbeats end the session, and the next session starts
+ * from the complete set. That keeps the protocol simple, at the cost of a full resynchronization
+ * after each loss.
+ *
+ * <p>This class is confined to the agent's loop, unless a method states otherwise.
  */
 final class ManagerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
   private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
 
-  /** What the rest of the agent does in a session. */
+  /** Connects the session to the rest of the agent. The methods are called on the agent's loop. */
   interface Listener {
-    /** The first message of a new session. */
+    /** Returns the registration message with which the node requests a new session. */
     ToManager.Register registration();
 
-    /** The leader has opened a session. */
+    /** Called when the leader has opened a session. */
     void opened(long session, Managers.Link link);
 
-    /** The session that was open is over. */
+    /** Called when the open session has ended. */
     void closed();
 
-    /** A heartbeat was sent. */
+    /** Called after each heartbeat has been sent. */
     void heartbeatSent();
 
-    /** The next assignments of the session, none missing before them. */
+    /** Called for each assignments message of the session, in order and without gaps. */
     void assigned(ToNode.Assignments assignments);
 
-    /** The leader has committed a report. */
+    /** Called when the leader has committed the status report with the given sequence number. */
     void reportHeard(long sequence);
 
     void streamPart(ToNode.StreamPart part);
 
-    /** The leader has said that this node is no member. */
+    /** Called when the leader has rejected this node because it is not a member of the swarm. */
     void expelled();
   }
 
@@ -98,7 +106,10 @@ final class ManagerConnection {
     this.asked = origin;
   }
 
-  /** Whether a manager that leads hears this node. Any thread. */
+  /**
+   * Returns whether this node has an open session with the leader. This method may be called from
+   * any thread.
+   */
   boolean hasSession() {
     return session >= 0;
   }
@@ -107,12 +118,15 @@ final class ManagerConnection {
     return session;
   }
 
-  /** Whether the leader of the open session has said which tasks the node has. */
+  /** Returns whether the node has received its assignments in the current session. */
   boolean hasAssignments() {
     return hasSession() && expectedSequence > 0;
   }
 
-  /** Whether the node is handing its tasks over, and starts no more. */
+  /**
+   * Returns whether the node is shutting down and handing its tasks over, in which case it accepts
+   * no new tasks.
+   */
   boolean isClosing() {
     return closing;
   }
@@ -121,12 +135,15 @@ final class ManagerConnection {
     return closed;
   }
 
-  /** Sends a message of the open session. */
+  /** Sends a message to the leader. A session must be open. */
   void send(ToManager message) {
     Objects.requireNonNull(link).send(message);
   }
 
-  /** The agent knows what its previous incarnation has left behind, and may register. */
+  /**
+   * Records that the agent has adopted the containers from its previous run, and starts the
+   * registration.
+   */
   void recovered() {
     recovered = true;
     connect();
@@ -172,7 +189,10 @@ final class ManagerConnection {
     }
   }
 
-  /** See {@link Agent#leaderElected}. */
+  /**
+   * Reconnects immediately if a leader was elected in a term that the node has not seen yet. See
+   * {@link Agent#leaderElected}.
+   */
   void leaderElected(long term) {
     toldOfElections = true;
     if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
@@ -205,7 +225,10 @@ final class ManagerConnection {
     retryLater();
   }
 
-  /** Gives the connection up for a reason of this node alone, and opens another. */
+  /**
+   * Closes the connection and schedules a new one. The random delay that spreads out many
+   * reconnecting nodes is skipped, because only this node is affected.
+   */
   void reconnect(String why) {
     backoff.skipSpread();
     lost(connection, why);
@@ -234,7 +257,10 @@ final class ManagerConnection {
     retryAfter(backoff.next(fencing.timing()));
   }
 
-  /** The end of an outage of the runtime cuts the wait short. */
+  /**
+   * Schedules the next connection attempt after {@code wait}. If the runtime has an outage, the
+   * attempt is made as soon as the outage ends.
+   */
   private void retryAfter(Duration wait) {
     if (wait.compareTo(OUTAGE_POLL) <= 0 || runtime.outage().isEmpty()) {
       retry = loop.schedule(wait, this::connect);
@@ -290,13 +316,17 @@ final class ManagerConnection {
   }
 
   /**
-   * The monotonic clock as an {@link Instant}, which is what a heartbeat carries there and back.
+   * Converts a monotonic time to the {@link Instant} that a heartbeat carries and the leader echoes
+   * in its answer.
    */
   private Instant stamp(MonotonicTime time) {
     return originStamp.plus(origin.until(time));
   }
 
-  /** When the heartbeat was sent that is answered; a leader of version 0.2.0 does not say. */
+  /**
+   * Returns the time at which the acknowledged heartbeat was sent. A leader of version 0.2.0 does
+   * not echo that time, so the time of the oldest unanswered heartbeat is used instead.
+   */
   private MonotonicTime sentAt(ToNode.HeartbeatHeard answer) {
     return answer.sent() == null
         ? asked
@@ -305,7 +335,8 @@ final class ManagerConnection {
 
   private void registered(ToNode.Registered registered) {
     if (registered.term() < latestTerm) {
-      // A deposed leader may not know yet that others have moved this node's tasks elsewhere.
+      // This leader has been deposed, and may not know that its successor has moved this node's
+      // tasks.
       lost(
           connection,
           "the manager leads in term "
@@ -361,14 +392,20 @@ final class ManagerConnection {
     listener.heartbeatSent();
   }
 
-  /** Tells the leader, now and with each heartbeat, that the node is ending its tasks. */
+  /**
+   * Notifies the leader that the node is shutting down, in an immediate heartbeat and in all later
+   * heartbeats.
+   */
   void announceClosing() {
     closing = true;
     unansweredBeats = 0;
     beat();
   }
 
-  /** Ends the session for good. */
+  /**
+   * Closes the session permanently. If {@code gracefully} is true, a goodbye message is sent to the
+   * leader first.
+   */
   void close(boolean gracefully) {
     closed = true;
     Managers.Link open = link;
