@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the last lines of a task's output in memory, bounded by number and size. */
+/**
+ * A {@link LogStorage} that keeps the most recent lines in memory, limited by both line count and
+ * total size.
+ */
 public final class MemoryLogStorage implements LogStorage {
   private static final int BATCH = 256;
   private static final int SMALLEST = 16;
@@ -12,7 +15,10 @@ public final class MemoryLogStorage implements LogStorage {
   private final int mostLines;
   private final long mostBytes;
 
-  /** The line at position p stands at p modulo the length, which is a power of two. */
+  /**
+   * The ring buffer of lines, whose length is a power of two. The line at position p is stored at
+   * index p modulo the length.
+   */
   private @Nullable LogLine[] ring = new LogLine[SMALLEST];
 
   private long bytes;
@@ -20,10 +26,11 @@ public final class MemoryLogStorage implements LogStorage {
   private long next;
 
   /**
-   * Empty.
+   * Creates an empty storage.
    *
-   * @param mostLines number of lines that are kept
-   * @param mostBytes number of bytes that are kept; the last line stays even if it is longer
+   * @param mostLines the maximum number of lines to keep
+   * @param mostBytes the maximum number of bytes to keep. The newest line is kept even if it
+   *     exceeds this limit
    */
   public MemoryLogStorage(int mostLines, long mostBytes) {
     this.mostLines = mostLines;

@@ -5,38 +5,46 @@ import io.swarm4j.model.NetworkId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the addresses behind a name. Thread-safe. */
+/**
+ * Resolves the names of services and tasks to IP addresses. Implementations must be thread-safe.
+ */
 @FunctionalInterface
 public interface NameResolver {
 
   /**
-   * The addresses behind {@code name}, as seen from {@code networks}; empty if nothing there has
-   * that name. For threads of tasks: it may wait for a manager's answer.
+   * Returns the addresses of a name on the given networks, or an empty list if the name is unknown
+   * there. This method may block while it queries a manager, so call it only on a task's threads.
    *
-   * @param name such as {@code customer}, {@code tasks.customer} or {@code 2.customer}
-   * @param networks the networks that the asker is attached to
+   * @param name a name such as {@code customer}, {@code tasks.customer} or {@code 2.customer}
+   * @param networks the networks to which the querying task is attached
    * @throws io.swarm4j.model.UnavailableException if no manager answers
    */
   List<Ip> resolve(String name, List<NetworkId> networks);
 
   /**
-   * The name servers that answer the same, on port 53, to a program attached to {@code networks};
-   * empty if there are none.
+   * Returns the DNS servers that resolve the same names on port 53 for a program on the given
+   * networks. The list is empty if there are no such servers, which is the default.
    */
   default List<Ip> servers(List<NetworkId> networks) {
     return List.of();
   }
 
-  /** Whether an address of a task belongs to this machine, so that its programs can bind it. */
+  /**
+   * Returns whether a task's address belongs to this machine, so that the task can bind to it. By
+   * default, only loopback addresses do.
+   */
   default boolean isLocal(Ip address) {
     return address.toInetAddress().isLoopbackAddress();
   }
 
-  /** Where ports are if all tasks share one address; null if each has addresses of its own. */
+  /**
+   * Returns the port mapping that applies when all tasks share one IP address. Returns null, the
+   * default, if each task has its own addresses.
+   */
   default @Nullable PortMap ports() {
     return null;
   }
 
-  /** Resolves no name. */
+  /** A resolver that knows no names. */
   NameResolver NONE = (name, networks) -> List.of();
 }

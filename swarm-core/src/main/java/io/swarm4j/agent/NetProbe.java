@@ -12,10 +12,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Health probes over the network: a connection, or one GET request.
+ * Runs TCP and HTTP health probes.
  *
- * <p>Blocks; its caller interrupts nothing but bounds each step by the time-out, and the whole by
- * {@link BlockingWork#callWithin}.
+ * <p>The methods block. The timeout applies separately to connecting and to each read, and an
+ * interrupt does not abort these operations. Use {@link BlockingWork#callWithin} to limit the total
+ * time of a probe.
  */
 public final class NetProbe {
   private static final int HEALTHY_FROM = 200;
@@ -24,12 +25,16 @@ public final class NetProbe {
 
   private NetProbe() {}
 
-  /** Whether a server accepts a connection. */
+  /** Probes whether a server accepts a TCP connection. */
   public static ProbeResult tcp(InetAddress address, int port, Duration timeout) {
     return tcp(null, address, port, timeout);
   }
 
-  /** The same from an address of this machine; null for the one that its routes choose. */
+  /**
+   * Probes whether a server accepts a TCP connection from the given source address.
+   *
+   * @param source an address of this machine, or null to let the operating system choose
+   */
   public static ProbeResult tcp(
       @Nullable InetAddress source, InetAddress address, int port, Duration timeout) {
     try (Socket socket = connect(source, address, port, timeout)) {
@@ -39,12 +44,17 @@ public final class NetProbe {
     }
   }
 
-  /** Whether a GET is answered with a status from 200 to 399. */
+  /** Probes whether a server answers an HTTP GET request with a status from 200 to 399. */
   public static ProbeResult http(InetAddress address, int port, String path, Duration timeout) {
     return http(null, address, port, path, timeout);
   }
 
-  /** The same from an address of this machine; null for the one that its routes choose. */
+  /**
+   * Probes whether a server answers an HTTP GET request from the given source address with a status
+   * from 200 to 399.
+   *
+   * @param source an address of this machine, or null to let the operating system choose
+   */
   public static ProbeResult http(
       @Nullable InetAddress source, InetAddress address, int port, String path, Duration timeout) {
     try (Socket socket = connect(source, address, port, timeout)) {
@@ -63,7 +73,9 @@ public final class NetProbe {
     }
   }
 
-  /** The first line, or as much of it as a status line can be long: the server is not trusted. */
+  /**
+   * Reads the first line of the response. The length is limited, because the server is not trusted.
+   */
   private static String firstLine(InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int c = in.read(); c >= 0 && c != '\n' && line.length() < MAX_LINE_LENGTH; c = in.read()) {

@@ -21,18 +21,28 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part in usage: it samples its tasks when the leader asks and when they end, counts the
- * connections that it hands to them, and on a manager keeps the leader's latest totals for its
- * successor. For use on the agent's loop only.
+ * Measures the resource usage of a node's tasks. It samples tasks when the leader requests it and
+ * when they end, and counts the connections that the node forwards to them.
+ *
+ * <p>The meter owns the connection counts that have not been reported yet. On a manager's node, it
+ * also keeps the leader's latest unstored totals, and passes them to the next leader. Sampling on
+ * demand costs nothing while nobody reads the usage, but each request has to wait for the runtime.
+ * This class is confined to the agent's loop.
  */
 final class NodeMeter {
-  /** Shorter than the leader's limit, so that one slow task does not hide the others. */
+  /**
+   * How long to wait for the runtime's samples. This is shorter than the leader's timeout, so that
+   * one slow task does not cause the samples of all other tasks to be lost.
+   */
   private static final Duration RUNTIME_LIMIT = UsageRequest.LIMIT.minusMillis(500);
 
-  /** By then the leader has long stored a total. */
+  /** How long the leader's totals are kept. The leader stores a total well within this time. */
   private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 
-  /** They have to fit into the message that registers the node. */
+  /**
+   * The maximum number of tasks whose totals are kept, because all totals must fit into the node's
+   * registration message.
+   */
   private static final int MAX_REMEMBERED = 100_000;
 
   private final Loop loop;
@@ -59,9 +69,9 @@ final class NodeMeter {
   }
 
   /**
-   * Counts a connection to a task, unless its runtime does.
+   * Counts a new connection to a task, unless the task's runtime counts connections itself.
    *
-   * @return to be run when the connection has ended
+   * @return an action that the caller must run when the connection has closed
    */
   Runnable connected(Container container) {
     if (container.countsConnections()) {
@@ -73,12 +83,18 @@ final class NodeMeter {
     return () -> counts.open--;
   }
 
-  /** Any thread. */
+  /**
+   * Returns whether this node has ever been asked to measure its tasks. This method may be called
+   * from any thread.
+   */
   boolean wasAsked() {
     return wasAsked;
   }
 
-  /** Samples tasks; those that the node does not have are left out. */
+  /**
+   * Samples the given tasks and passes the result to {@code answer}. Tasks that have no container
+   * on this node are omitted.
+   */
   void measure(List<TaskId> tasks, Consumer<FromTask.Measured> answer) {
     wasAsked = true;
     Map<TaskId, CompletableFuture<Usage>> asked = new LinkedHashMap<>();
@@ -130,7 +146,10 @@ final class NodeMeter {
     }
   }
 
-  /** The final figures of a task that has ended; empty if it has used nothing. */
+  /**
+   * Returns the final usage samples of a task that has ended, or an empty list if the task used no
+   * CPU time and had no connections.
+   */
   List<Sample> ofEnded(TaskId task) {
     List<Sample> samples = new ArrayList<>(0);
     Container container = containers.apply(task);
@@ -143,7 +162,10 @@ final class NodeMeter {
     return samples;
   }
 
-  /** What the balancer has counted for tasks that it no longer uses. */
+  /**
+   * Returns and resets the load balancer's connection counts for tasks to which it no longer
+   * routes.
+   */
   List<Sample> ofWithdrawn() {
     return balancer.take(false);
   }
@@ -170,11 +192,14 @@ final class NodeMeter {
             0);
   }
 
-  /** Keeps totals that only the leader knows. */
+  /**
+   * Keeps usage totals that the leader has not stored yet, so that they survive a change of leader.
+   */
   void remember(List<Sample> totals) {
     MonotonicTime now = MonotonicTime.now(loop);
     for (Sample sample : totals) {
-      remembered.remove(sample.task()); // keeps the oldest first
+      // Remove and reinsert the entry, so that the map stays ordered by age.
+      remembered.remove(sample.task());
       remembered.put(sample.task(), new Remembered(sample, now));
     }
     MonotonicTime outdated = now.minus(REMEMBERED_FOR);
@@ -185,7 +210,7 @@ final class NodeMeter {
     }
   }
 
-  /** What the next leader has to learn. */
+  /** Returns the usage totals that this node keeps for the next leader. */
   List<Sample> remembered() {
     return remembered.values().stream().map(Remembered::totals).toList();
   }

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The containers that a runtime has made and not removed yet, until it ends. Thread-safe. */
+/**
+ * Tracks the containers that a runtime has created and not yet removed, so that the runtime can
+ * remove them when it is closed. This class is thread-safe.
+ */
 public final class OpenContainers<C extends Container> {
   private static final Logger LOG = LoggerFactory.getLogger(OpenContainers.class);
 
@@ -24,18 +27,18 @@ public final class OpenContainers<C extends Container> {
   private boolean shut;
 
   /**
-   * None yet.
+   * Creates an empty set.
    *
-   * @param runtime how messages name the runtime, such as {@code the Docker runtime}
+   * @param runtime the name of the runtime in messages, such as {@code the Docker runtime}
    */
   public OpenContainers(String runtime) {
     this.runtime = runtime;
   }
 
   /**
-   * Takes in one more.
+   * Adds a container.
    *
-   * @throws UnavailableException if the runtime has ended
+   * @throws UnavailableException if {@link #shut} has been called
    */
   public synchronized void add(C container) {
     if (shut) {
@@ -44,22 +47,22 @@ public final class OpenContainers<C extends Container> {
     present.add(container);
   }
 
-  /** Forgets one that is gone. */
+  /** Stops tracking a container that has been removed. */
   public synchronized void remove(C container) {
     present.remove(container);
   }
 
-  /** The tasks that they run. */
+  /** Returns the ids of the tasks that the tracked containers run. */
   public synchronized Set<TaskId> tasks() {
     return present.stream().map(Container::task).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** All that there are. */
+  /** Returns a snapshot of the tracked containers. */
   public synchronized List<C> all() {
     return List.copyOf(present);
   }
 
-  /** Takes in no more; whether this is the first call. */
+  /** Rejects all further containers, and returns whether this was the first call of this method. */
   public synchronized boolean shut() {
     boolean first = !shut;
     shut = true;
@@ -67,10 +70,12 @@ public final class OpenContainers<C extends Container> {
   }
 
   /**
-   * Removes what there is, and waits until it is gone; what is not by then is told by the log.
+   * Removes all tracked containers and waits until they are gone. A warning is logged if a removal
+   * fails or does not finish in time.
    *
-   * @param loop on which the containers take their steps; a call on it does not wait
-   * @param limit how long to wait at most
+   * @param loop the loop on which the containers run their steps. When called on that loop, this
+   *     method does not wait
+   * @param limit the maximum time to wait
    */
   public void removeAll(Loop loop, Duration limit) {
     CompletableFuture<?>[] removals =

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A connection to the outputs of a task by way of its log, for runtimes that have no other: what is
- * written from now on, line by line.
+ * Implements attach by following the task's log, for runtimes that have no direct connection to the
+ * task's output. It delivers new output line by line, and sends no input.
  */
 final class OutputAttachment implements LogSink, Interaction {
   private static final LogOptions FROM_NOW_ON = new LogOptions(true, 0, null, true, true);
@@ -49,7 +49,7 @@ final class OutputAttachment implements LogSink, Interaction {
 
   @Override
   public void resize(TerminalSize size) {
-    // a log has no terminal
+    // A log has no terminal to resize.
   }
 
   @Override

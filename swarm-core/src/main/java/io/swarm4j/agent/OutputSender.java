@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Sends the output of a task as far as the manager has granted it, many pieces in one message where
- * they come faster than they can be sent. Who writes more than can be sent is made to wait.
+ * Sends a task's output to a manager with credit-based flow control. Pieces that arrive faster than
+ * they can be sent are batched into one message, and a writer is blocked while the buffer is full.
  *
- * <p>Thread-safe. Messages go out on the agent's loop, in order.
+ * <p>This class is thread-safe. Messages are sent in order, on the agent's loop.
  */
 final class OutputSender<T> {
   private static final long MAX_WAITING = 64 * 1024;
@@ -36,7 +36,7 @@ final class OutputSender<T> {
   private boolean planned;
   private boolean closed;
 
-  /** A message that comes after so many pieces. */
+  /** A control message that must be sent after the given number of pieces. */
   private record Mark(long after, FromTask message) {}
 
   OutputSender(
@@ -53,8 +53,9 @@ final class OutputSender<T> {
   }
 
   /**
-   * Hands over a piece; waits while there is no room for it, but never on the loop. A writer that
-   * is interrupted meanwhile is about to end, and what it has to say is dropped.
+   * Queues a piece of output. This blocks while the buffer is full, except on the agent's loop. If
+   * the writer is interrupted while it waits, the piece is dropped, because the writer is about to
+   * stop.
    */
   void put(T piece) {
     lock.lock();
@@ -75,7 +76,10 @@ final class OutputSender<T> {
     }
   }
 
-  /** Has a message sent after all pieces so far; it needs no credit. */
+  /**
+   * Queues a control message to be sent after all pieces that were queued so far. The message needs
+   * no credit.
+   */
   void mark(FromTask message) {
     lock.lock();
     try {
@@ -88,7 +92,7 @@ final class OutputSender<T> {
     }
   }
 
-  /** More may be sent. */
+  /** Adds credit for sending more bytes. */
   void grant(long bytes) {
     lock.lock();
     try {
@@ -99,7 +103,7 @@ final class OutputSender<T> {
     }
   }
 
-  /** Drops what waits; no writer has to wait any more. Idempotent. */
+  /** Discards the queued output and unblocks all writers. This method is idempotent. */
   void close() {
     lock.lock();
     try {

@@ -19,13 +19,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The direct way into the tasks of a node, for those who ask in its own process. Thread-safe. */
+/**
+ * Opens streams to a node's tasks for callers in the node's own process, without going through a
+ * manager. This class is thread-safe.
+ */
 final class OwnStreams implements NodeStreams {
   private static final long NO_SESSION = 0;
 
   private final Loop loop;
   private final TaskStreams streams;
-  private final Map<Long, Consumer<FromTask>> receivers = new HashMap<>(); // of the loop alone
+  private final Map<Long, Consumer<FromTask>> receivers = new HashMap<>(); // Confined to the loop.
   private final AtomicLong last = new AtomicLong();
 
   OwnStreams(Loop loop, Function<TaskId, @Nullable Container> containers, NodeMeter meter) {
@@ -60,7 +63,7 @@ final class OwnStreams implements NodeStreams {
     }
   }
 
-  /** Ends all streams; on the loop. */
+  /** Ends all open streams with a failure. This method must be called on the agent's loop. */
   void close() {
     streams.close();
     List<Consumer<FromTask>> open = List.copyOf(receivers.values());

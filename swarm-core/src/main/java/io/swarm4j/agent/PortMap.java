@@ -13,9 +13,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where ports are on a machine whose only loopback address is 127.0.0.1. Tasks and services keep
- * addresses of their own, but these exist within the swarm alone: each port of theirs has another
- * port of the machine in its place. Thread-safe.
+ * Maps the ports of tasks and services to ports on 127.0.0.1, for machines that have no other
+ * loopback address.
+ *
+ * <p>On such a machine, tasks and services still have their own addresses, but these addresses
+ * exist only within the swarm. Each of their ports is backed by a different port on 127.0.0.1. This
+ * class is thread-safe.
  */
 public final class PortMap {
   private static final InetAddress MACHINE = Ip.v4(127, 0, 0, 1).toInetAddress();
@@ -24,33 +27,40 @@ public final class PortMap {
   private volatile Map<Place, Integer> ofServices = Map.of();
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
-  /** A port as the swarm knows it. */
+  /** The address and port of a task or service as they appear within the swarm. */
   public record Place(Ip address, int port) {}
 
-  /** The address that all share. */
+  /** Returns 127.0.0.1, the address that all tasks and services share on this machine. */
   public InetAddress machine() {
     return MACHINE;
   }
 
-  /** Where a port of a task or service is reached; null if nothing listens on it. */
+  /**
+   * Returns the socket address on this machine that backs a port of a task or service, or null if
+   * the port is not mapped.
+   */
   public @Nullable InetSocketAddress find(Ip address, int port) {
     Place place = new Place(address, port);
     Integer found = ofTasks.getOrDefault(place, ofServices.get(place));
     return found == null ? null : new InetSocketAddress(MACHINE, found);
   }
 
-  /** Tells which ports of services are open, and on which ports of the machine. */
+  /**
+   * Replaces all mappings for services with the given map from service ports to ports on this
+   * machine.
+   */
   public void openedForServices(Map<Place, Integer> all) {
     ofServices = Map.copyOf(all);
   }
 
   /**
-   * Notes that {@code port} of each of a task's {@code addresses} is open on another port of the
-   * machine.
+   * Records that {@code port} on each of a task's {@code addresses} is backed by {@code
+   * machinePort}, and notifies the watchers if that is a change.
    */
   public void opened(Collection<Ip> addresses, int port, int machinePort) {
     boolean changed = false;
-    synchronized (this) { // else a reservation that is under way replaces the open port
+    // Without the lock, a concurrent reservation could overwrite the open port.
+    synchronized (this) {
       for (Ip address : addresses) {
         Integer before = ofTasks.put(new Place(address, port), machinePort);
         changed |= before == null || before != machinePort;
@@ -61,17 +71,21 @@ public final class PortMap {
     }
   }
 
-  /** Where a port of a service is to be opened; null if it may be anywhere. */
+  /**
+   * Returns the socket address that was {@linkplain #reserve reserved} for a service's port, or
+   * null if the service may use any port on this machine.
+   */
   public @Nullable InetSocketAddress reserved(Ip address, int port) {
     Integer found = ofTasks.get(new Place(address, port));
     return found == null ? null : new InetSocketAddress(MACHINE, found);
   }
 
   /**
-   * Finds a free port of the machine to be opened later in place of {@code port} of each of {@code
-   * addresses}: by a program that is told, or for a service.
+   * Chooses a free port on this machine to back {@code port} on each of {@code addresses}. The port
+   * is recorded but not kept open, so that a program or a service's load balancer can bind it
+   * later.
    *
-   * @return that port, or the one that is open already
+   * @return the chosen socket address, or the existing one if the port is already mapped
    */
   public synchronized InetSocketAddress reserve(Collection<Ip> addresses, int port)
       throws IOException {
@@ -87,14 +101,19 @@ public final class PortMap {
     }
   }
 
-  /** Notes that all ports of an address are closed, as when its task has ended. */
+  /**
+   * Removes the mappings for all ports of a task's address, for example when the task has ended.
+   */
   public void closed(Ip address) {
     if (ofTasks.keySet().removeIf(place -> place.address().equals(address))) {
       watchers.forEach(Runnable::run);
     }
   }
 
-  /** Has {@code watcher} run whenever tasks opened or closed ports, on the thread that notes it. */
+  /**
+   * Registers a watcher that runs whenever the port mappings of tasks change. The watcher runs on
+   * the thread that makes the change.
+   */
   public void onChange(Runnable watcher) {
     watchers.add(watcher);
   }

@@ -14,19 +14,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the declared ports of a task that has started, until it serves. For use on the agent's
- * loop only.
+ * Probes the declared TCP ports of a started task until the task listens on them. This class is
+ * confined to the agent's loop.
  *
- * <p>A task serves once it listens on the targets of its published ports, and on at least one port.
- * A port that is only exposed may be a debugger's that never opens, so from then on it is awaited
- * for a short time only. That holds for all ports of a {@link ComposeProject}.
+ * <p>The task must listen on the targets of all its published ports, and on at least one port.
+ * After that, ports that are only exposed are awaited for just a few seconds, because they may
+ * never open, like a debugger's port. For a service of a {@link ComposeProject}, published ports
+ * are treated like exposed ports.
  */
 final class PortWatch implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** How long a task that serves has to open the other ports that it exposes. */
+  /**
+   * How long a task that already listens on its required ports is given to open its other exposed
+   * ports.
+   */
   private static final Duration SPARE_PORT_TIMEOUT = Duration.ofSeconds(3);
 
   private final Loop loop;
@@ -41,9 +45,10 @@ final class PortWatch implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Begins to watch.
+   * Starts probing the task's declared ports.
    *
-   * @param changed called, never from here, when {@link #awaited} has changed
+   * @param changed runs whenever the result of {@link #awaited} changes, but never during this
+   *     constructor
    */
   PortWatch(Loop loop, Container container, ServiceSpec service, Runnable changed) {
     this.loop = loop;
@@ -62,7 +67,10 @@ final class PortWatch implements AutoCloseable {
     }
   }
 
-  /** A declared port on which the task does not listen; null once none is awaited. */
+  /**
+   * Returns a declared port on which the task is not listening yet, or null if no port is awaited
+   * any more.
+   */
   @Nullable Integer awaited() {
     return awaited;
   }
@@ -101,7 +109,8 @@ final class PortWatch implements AutoCloseable {
     }
     Integer port = mostWanted(closedPorts());
     if (port != null) {
-      // Slowly growing pauses: the delay stays a small share of the time to start.
+      // The pause grows slowly, so that the added delay stays a small fraction of the task's
+      // startup time.
       next = loop.schedule(pause, this::probe);
       pause = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(8)) : pause;
       if (spareTimeout == null && !open.isEmpty() && !published.contains(port)) {

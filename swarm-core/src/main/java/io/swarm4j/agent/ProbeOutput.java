@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Keeps the beginning of what a probe writes, as much as Docker keeps, and drops the rest.
- * Thread-safe.
+ * Collects the output of a health probe. Like Docker, it keeps the first 4,096 bytes and discards
+ * the rest. This class is thread-safe.
  */
 public final class ProbeOutput extends OutputStream {
   private static final int MAX_COUNT = 4096;
@@ -25,7 +25,7 @@ public final class ProbeOutput extends OutputStream {
     kept.write(bytes, from, Math.min(count, MAX_COUNT - kept.size()));
   }
 
-  /** What was kept, as text. */
+  /** Returns the collected output, decoded as UTF-8. */
   public synchronized String text() {
     return kept.toString(StandardCharsets.UTF_8);
   }

@@ -12,10 +12,10 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The processes of a task, in the columns in which {@code ps} shows them.
+ * The processes of a task, as a table like the output of {@code ps}.
  *
- * @param titles names of the columns
- * @param rows one for each process, with a value for each column
+ * @param titles the names of the columns
+ * @param rows one row for each process, with a value for each column
  */
 public record ProcessTable(List<String> titles, List<List<String>> rows) {
   private static final List<String> USUAL = List.of("UID", "PID", "PPID", "TIME", "CMD");
@@ -25,12 +25,12 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
     rows = List.copyOf(rows);
   }
 
-  /** One process of which no more is known than what it runs. */
+  /** Returns a table with a single process, of which only the id and the command are known. */
   public static ProcessTable of(long pid, String command) {
     return new ProcessTable(USUAL, List.of(List.of("-", Long.toString(pid), "-", "-", command)));
   }
 
-  /** A process of this machine, and all that it has started. */
+  /** Returns a table with a process on this machine and all of its descendants. */
   public static ProcessTable of(ProcessHandle root) {
     return new ProcessTable(
         USUAL, Stream.concat(Stream.of(root), root.descendants()).map(ProcessTable::row).toList());
@@ -51,7 +51,7 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
         Locale.ROOT, "%02d:%02d:%02d", time.toHours(), time.toMinutesPart(), time.toSecondsPart());
   }
 
-  /** Writes it as lines of columns between tabs. */
+  /** Writes the table as lines of tab-separated values, starting with the column titles. */
   void writeTo(OutputStream out) throws IOException {
     StringBuilder text = new StringBuilder(line(titles));
     rows.forEach(row -> text.append(line(row)));
@@ -65,8 +65,9 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
   }
 
   /**
-   * Reads what {@link ExecSpec#processes} brings: lines with tabs, or what {@code ps} prints, where
-   * blanks lie between columns and the last one may hold some.
+   * Parses the output of a command with {@link ExecSpec#processes}. The text may be tab-separated,
+   * or in the format of {@code ps}, where spaces separate the columns and the last column may
+   * contain spaces.
    */
   public static ProcessTable parse(String text) {
     List<List<String>> lines = new ArrayList<>();

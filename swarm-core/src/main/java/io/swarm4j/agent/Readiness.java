@@ -14,8 +14,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches whether and where a task that has started can be reached: its health checks, its ports
- * and its address. For use on the agent's loop only.
+ * Decides when a started task counts as running and may receive traffic, and keeps the address and
+ * ports in its status up to date.
+ *
+ * <p>This class owns the task's {@link HealthChecks} and {@link PortWatch}. Health checks keep the
+ * task in {@code STARTING} until they pass. A closed port normally does not, and is only noted in
+ * the status, so a task that never opens a declared port still reaches {@code RUNNING}. This class
+ * is confined to the agent's loop.
  */
 final class Readiness implements HealthChecks.Listener {
   private final Loop loop;
@@ -43,7 +48,10 @@ final class Readiness implements HealthChecks.Listener {
     }
   }
 
-  /** Tells news of the container of a task that has not ended. */
+  /**
+   * Applies a change to the container status of a task that has not ended, and reports the result
+   * if it differs.
+   */
   private void amend(UnaryOperator<ContainerStatus> change) {
     ContainerStatus running = run.status().container();
     if (running == null || !run.isLive()) {
@@ -55,12 +63,18 @@ final class Readiness implements HealthChecks.Listener {
     }
   }
 
-  /** Code may open a port that nothing declares, after it counts as running. */
+  /**
+   * Adds each port that the task opens to its status. A task may open an undeclared port after it
+   * has reached {@code RUNNING}.
+   */
   void followPorts(Container present) {
     present.onPort(port -> loop.execute(() -> amend(running -> running.withExposedPort(port))));
   }
 
-  /** Starts the health checks of a task, which runs once it has passed them. */
+  /**
+   * Starts the health checks and port probes of a task that has started. The task becomes {@code
+   * RUNNING} once it has passed the checks.
+   */
   void watch(Container container) {
     ServiceSpec service = run.assignment().service();
     ports = new PortWatch(loop, container, service, this::update);
@@ -102,8 +116,9 @@ final class Readiness implements HealthChecks.Listener {
   }
 
   /**
-   * A task runs once it has passed its checks, and says so if a declared port is still closed. One
-   * that starts beside its predecessor needs no traffic before it listens, and stays starting.
+   * Moves a task that has passed its health checks to {@code RUNNING}, and notes in its status if a
+   * declared port is still closed. A task in a start-first replacement stays {@code STARTING} until
+   * it listens, because its predecessor is still serving the traffic.
    */
   private void update() {
     if (!passedChecks || run.isStopping() || run.isAbandoned()) {
@@ -123,7 +138,7 @@ final class Readiness implements HealthChecks.Listener {
     }
   }
 
-  /** Whether the task's status says that a port is still closed. */
+  /** Returns whether the task's status currently reports that a declared port is still closed. */
   boolean awaitsPort() {
     return !run.isAbandoned()
         && !run.isStopping()

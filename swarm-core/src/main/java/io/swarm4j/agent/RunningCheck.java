@@ -2,16 +2,19 @@ package io.swarm4j.agent;
 
 import io.swarm4j.model.TaskHealth;
 
-/** A health check under way, and what it has found so far. For use on the agent's loop only. */
+/**
+ * An active health check of a task, together with its current verdict. Implementations are confined
+ * to the agent's loop.
+ */
 interface RunningCheck extends AutoCloseable {
 
-  /** Name of the check in results. */
+  /** Returns the name under which the check's results are recorded. */
   String name();
 
-  /** What its results mean together. */
+  /** Returns the health state that follows from the check's results so far. */
   TaskHealth.State verdict();
 
-  /** Failures in a row, up to the limit. */
+  /** Returns the number of consecutive failures, up to the check's retry limit. */
   int failures();
 
   @Override

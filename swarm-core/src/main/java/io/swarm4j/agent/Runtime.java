@@ -13,81 +13,98 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runs tasks on a node: containers, host processes or Java code.
+ * Runs the tasks of a node, for example as containers, host processes or Java code. Implement this
+ * interface and {@link Container} to run tasks in a new way.
  *
- * <p>Implementations are thread-safe and never block the caller: slow work goes to threads of their
- * own, results come back through stages that may complete on any thread. The test kit {@code
- * RuntimeContract} holds what every implementation must do.
+ * <p>A runtime owns the containers that it has created or recovered, and removes them when it is
+ * closed. The agent calls the runtime on its loop, so implementations must be thread-safe and must
+ * not block, except in {@link #close}. Slow work belongs on the runtime's own threads, and the
+ * returned stages may complete on any thread.
+ *
+ * <p>The test kit {@code RuntimeContract} checks the rules that every implementation must follow.
+ * See {@code docs/extending.md} in the manual.
  */
 public interface Runtime extends AutoCloseable {
 
   /**
-   * What the node says of itself: platform, resources, engine, plug-ins. Called now and again; must
-   * be cheap.
+   * Returns the node's description, which includes its platform, resources, engine and plugins.
+   * This method is called with every heartbeat and must be cheap.
    */
   NodeDescription describe();
 
   /**
-   * Makes the object that will run a task; nothing happens yet.
+   * Creates the container object for a task. Nothing is fetched or started until the agent calls
+   * {@link Container#prepare}.
    *
-   * @throws io.swarm4j.model.SwarmException if the task can never run here, with the reason in its
-   *     message
+   * @throws io.swarm4j.model.SwarmException if the task can never run on this node. The message
+   *     gives the reason
    */
   Container create(TaskContext task);
 
   /**
-   * Why no task can be run or watched now, such as an engine that does not answer; empty if all is
-   * well. Asked often; must be cheap.
+   * Returns the reason why the runtime currently cannot run or monitor tasks, such as an
+   * unreachable engine. The result is empty if the runtime works, which is the default. This method
+   * is called often and must be cheap.
    */
   default Optional<String> outage() {
     return Optional.empty();
   }
 
   /**
-   * The probes of a container that no task of this node could ever answer, such as a command that
-   * is not there: asked before a spec is stored, so that its author hears of it at once. Empty
-   * where only a task can find out. Must be cheap.
+   * Returns the problems with a spec's health probes that could never succeed on this node, such as
+   * a probe whose command does not exist. This is called before the spec is stored, so that its
+   * author gets the error immediately, and it must be cheap.
    *
-   * @return faults with paths relative to the container's spec
+   * @return the faults, with paths relative to the container spec. The list is empty if only
+   *     running a task can reveal a problem, which is the default
    */
   default List<Fault> unanswerable(ContainerSpec spec) {
     return List.of();
   }
 
-  /** The named volumes that it keeps; none where another program does, such as an engine. */
+  /**
+   * Returns the named volumes that this runtime manages. The default is {@link Volumes#NONE}, which
+   * also suits a runtime whose engine manages the volumes.
+   */
   default Volumes volumes() {
     return Volumes.NONE;
   }
 
   /**
-   * Deletes a named volume with its data; completes normally if there is none. After a failure it
-   * is called again.
+   * Deletes a named volume and its data. The returned stage also completes normally if the volume
+   * does not exist. If the stage fails, the agent calls this method again.
    *
-   * @param scope null for the default scope
-   * @param name empty for all volumes of a named scope
+   * @param scope the volume's scope, or null for the default scope
+   * @param name the volume's name, or an empty string for all volumes of a named scope
    */
   default CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return scope == null ? volumes().remove(name) : CompletableFuture.completedFuture(false);
   }
 
   /**
-   * Finds what a previous incarnation of this runtime left behind: what still runs and can be taken
-   * over is returned, and so is what has ended meanwhile, if it is known how; all else that
-   * belonged to it is ended and removed. What is not its own is never touched.
+   * Finds the tasks that a previous run of this runtime left behind. It returns the containers that
+   * are still running and can be adopted, and those that have exited in the meantime with a known
+   * result. All other leftovers of the previous run are stopped and removed. Resources that belong
+   * to others are never touched.
    */
   CompletionStage<List<Container>> recover();
 
   /**
-   * Prepares for a power cut, which {@link #close} then is: clients of its tasks get no answer any
-   * more, and learn nothing of their end.
+   * Prepares a simulated power failure, which a following {@link #close} completes. From now on,
+   * clients of this runtime's tasks get no answers, and do not see their connections close when the
+   * tasks end.
    *
-   * @return for each task what holds its sockets until it is closed; empty if the runtime cannot
+   * @return for each task, a handle that keeps the task's sockets open until the handle is closed.
+   *     The map is empty if the runtime does not support this, which is the default
    */
   default Map<TaskId, AutoCloseable> silence() {
     return Map.of();
   }
 
-  /** Ends and removes all that runs. Idempotent, bounded in time. */
+  /**
+   * Stops and removes all tasks of this runtime. This method is idempotent and returns within a
+   * bounded time.
+   */
   @Override
   void close();
 }

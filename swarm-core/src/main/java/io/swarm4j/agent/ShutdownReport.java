@@ -19,23 +19,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the leader which tasks a node has ended while it shuts down.
+ * Reports to the leader the tasks that a node has stopped during its shutdown. This class is
+ * confined to the agent's loop.
  *
- * <p>The node's session is over by then, so that it gets no new task. Each batch therefore goes
- * over a connection of its own, one at a time. What does not arrive is found out by the missing
- * heartbeats. For use on the agent's loop only.
+ * <p>The node has already closed its session, so that it gets no new tasks. Each batch of statuses
+ * is therefore sent over a new connection, one batch at a time. If a batch is lost, the leader
+ * still detects the shutdown from the missing heartbeats.
  */
 final class ShutdownReport {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownReport.class);
 
   static final String WHY = "the node was shut down";
 
-  /** How long the end of a node waits for the leader's answer. */
+  /** How long a node's shutdown waits for the leader to acknowledge its stopped tasks. */
   static final Duration LIMIT = Duration.ofSeconds(2);
 
   private static final Duration RETRY = Duration.ofMillis(50);
 
-  /** Failures in a row after which no manager is asked any more; one may only name the leader. */
+  /**
+   * The number of consecutive failures after which the report is abandoned. Several attempts are
+   * needed, because a manager may only redirect the node to the leader.
+   */
   private static final int MAX_FAILURES = 4;
 
   private final NodeId node;
@@ -50,9 +54,10 @@ final class ShutdownReport {
   private @Nullable CompletableFuture<Void> finished;
 
   /**
-   * An empty report.
+   * Creates an empty report.
    *
-   * @param connected whether the node had a session until now; otherwise nothing is sent
+   * @param connected whether the node had a session when its shutdown began. If not, nothing is
+   *     sent
    */
   ShutdownReport(NodeId node, Loop loop, Managers managers, NodeMeter meter, boolean connected) {
     this.meter = meter;
@@ -62,7 +67,7 @@ final class ShutdownReport {
     this.failures = connected ? 0 : MAX_FAILURES;
   }
 
-  /** Adds the status of a task, if it has ended. */
+  /** Queues a task's status for sending. The status is ignored unless it is final. */
   void add(TaskId task, TaskStatus status) {
     if (status.state().isTerminal()) {
       unheard.add(new TaskReport(task, status));
@@ -73,7 +78,10 @@ final class ShutdownReport {
     }
   }
 
-  /** No more tasks end; completes {@code done} once all is heard, or the time for that is over. */
+  /**
+   * Signals that no more statuses will be added. Completes {@code done} once the leader has
+   * acknowledged all statuses, the report has been abandoned, or {@link #LIMIT} has passed.
+   */
   void finish(CompletableFuture<Void> done) {
     finished = done;
     if (!busy) {

@@ -17,11 +17,18 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the leader how tasks and node have changed: one batch at a time, repeated until it is
- * heard. For use on the agent's loop only.
+ * Reports changes of task statuses, the node's description and usage to the leader.
+ *
+ * <p>The reporter owns the changes that have not been sent yet and the single report that is in
+ * flight. That report is repeated until the leader acknowledges it. In the meantime only the latest
+ * status of each task is kept, which bounds the backlog but means that the leader may not see every
+ * intermediate state. This class is confined to the agent's loop.
  */
 final class StatusReporter {
-  /** Errors and results from which a report is full; the leader writes it in one entry. */
+  /**
+   * The combined size of task errors and results, in bytes, at which a report is full. The limit is
+   * needed because the leader writes each report as a single log entry.
+   */
   private static final int FULL_BYTES = 1 << 20;
 
   private final Loop loop;
@@ -45,7 +52,9 @@ final class StatusReporter {
     unreported.put(task, Redactor.cut(status));
   }
 
-  /** The next report has this description; none if it is null. */
+  /**
+   * Sets the node description to include in the next report, or clears it if the argument is null.
+   */
   void describe(@Nullable NodeDescription description) {
     unreportedDescription = description;
   }
@@ -54,7 +63,7 @@ final class StatusReporter {
     unreportedUsage.addAll(meter.ofWithdrawn());
   }
 
-  /** A task is no longer this node's. */
+  /** Discards the unsent status of a task that is no longer assigned to this node. */
   void forget(TaskId task) {
     unreported.remove(task);
   }
@@ -63,7 +72,10 @@ final class StatusReporter {
     unreported.clear();
   }
 
-  /** Sends what was added, once the loop has done what it is doing and the last report is heard. */
+  /**
+   * Schedules a report of the pending changes on the loop. This does nothing while there is no
+   * session or the previous report is unacknowledged.
+   */
   void plan() {
     if (!planned && mayReport()) {
       planned = true;
@@ -102,7 +114,10 @@ final class StatusReporter {
     connection.send(unheard);
   }
 
-  /** A report that was not heard for a whole beat may be lost; to hear it twice does no harm. */
+  /**
+   * Resends the report in flight if it has been unacknowledged for a whole heartbeat interval. The
+   * report may have been lost, and a duplicate does no harm.
+   */
   void repeat() {
     if (unheard != null && unheardForABeat) {
       connection.send(unheard);
@@ -110,7 +125,10 @@ final class StatusReporter {
     unheardForABeat = unheard != null;
   }
 
-  /** The leader has committed a report; returns whether that was the latest. */
+  /**
+   * Handles the leader's acknowledgement of a report, and returns whether it was for the latest
+   * report.
+   */
   boolean heard(long which) {
     if (which != sequence) {
       return false;
@@ -120,17 +138,20 @@ final class StatusReporter {
     return true;
   }
 
-  /** The next session begins with a report of all tasks. */
+  /**
+   * Discards the report in flight when the session ends. No status is lost, because the next
+   * session begins with a report of all tasks.
+   */
   void sessionClosed() {
     unheard = null;
   }
 
-  /** Whether the leader has committed every status. */
+  /** Returns whether the leader has committed every task status that was added. */
   boolean isAllHeard() {
     return unheard == null && unreported.isEmpty();
   }
 
-  /** Passes on each status that the leader may not know, the older ones first. */
+  /** Passes each status that the leader has not acknowledged to {@code action}, oldest first. */
   void forEachUnheard(BiConsumer<TaskId, TaskStatus> action) {
     if (unheard != null) {
       unheard.tasks().forEach(task -> action.accept(task.task(), task.status()));

@@ -17,11 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The order of steps that every container keeps, whatever it runs: each step happens once, a stop
- * may overtake any of them, and nothing starts after it.
+ * A base class for {@link Container} implementations that enforces the order of the lifecycle
+ * steps. Each step runs at most once, a stop may arrive during any step, and nothing starts after a
+ * stop.
  *
- * <p>All state lives on one loop, on which the abstract methods are called and the stages complete;
- * these methods must not block.
+ * <p>This class owns the stages of the steps and the timer for the grace period. Its state is
+ * confined to one loop, so subclasses need no locks to order their steps. In return, the abstract
+ * methods are called on that loop and must not block. The public methods may be called from any
+ * thread.
  */
 public abstract class SteppedContainer implements Container {
   private static final Logger LOG = LoggerFactory.getLogger(SteppedContainer.class);
@@ -46,9 +49,10 @@ public abstract class SteppedContainer implements Container {
   private volatile boolean running;
 
   /**
-   * Of a task that has not been prepared; all steps are taken on {@code loop}.
+   * Creates a container for a task that has not been prepared yet.
    *
-   * @param name of the task, for the log
+   * @param name the task's name in log messages
+   * @param loop the loop on which all steps run
    */
   protected SteppedContainer(TaskId task, String name, Loop loop) {
     this.task = task;
@@ -57,8 +61,9 @@ public abstract class SteppedContainer implements Container {
   }
 
   /**
-   * Resumes from where a previous incarnation was: it has started. Before anybody else knows of
-   * this.
+   * Marks this container as already prepared and started, for a task that was adopted from a
+   * previous run of the node. Call this method before the container is visible to other threads,
+   * typically in the constructor.
    */
   protected final void resume(ContainerStatus status) {
     prepareAsked = true;
@@ -69,36 +74,56 @@ public abstract class SteppedContainer implements Container {
     started.complete(status);
   }
 
-  /** Sets up what the start needs; called once. */
+  /**
+   * Sets up everything that the task needs in order to start. This method is called at most once.
+   */
   protected abstract CompletionStage<Void> doPrepare();
 
-  /** A preparation in progress is not wanted any more; it may be cut short. */
+  /**
+   * Called if the task is stopped while {@link #doPrepare} is in progress, so that the preparation
+   * can be cancelled. The default implementation does nothing.
+   */
   protected void abandonPreparation() {}
 
-  /** Starts; called once, after a successful preparation and never after a stop. */
+  /**
+   * Starts the task. This method is called at most once, after a successful preparation and never
+   * after a stop.
+   */
   protected abstract CompletionStage<ContainerStatus> doStart();
 
-  /** Asks what runs to end; called once. */
+  /**
+   * Asks the running task to stop, for example by sending its stop signal. This method is called at
+   * most once.
+   */
   protected abstract void askToEnd();
 
-  /** Ends what runs by force; called once. {@link #hasEnded} must follow soon. */
+  /**
+   * Kills the running task. This method is called at most once, and the subclass must call {@link
+   * #hasEnded} soon afterwards.
+   */
   protected abstract void forceToEnd();
 
-  /** Removes all traces; called once, with nothing running. */
+  /**
+   * Removes all resources of the task. This method is called at most once, when the task is not
+   * running.
+   */
   protected abstract CompletionStage<Void> doRemove();
 
-  /** To be called, from any thread, when what was started has ended and its output is complete. */
+  /**
+   * Reports that the task has exited. The subclass must call this method once the task's output is
+   * complete, and may do so from any thread.
+   */
   protected final void hasEnded(Exit exit) {
     started.whenComplete(
         (status, failure) -> loop.execute(() -> finish(failure == null ? exit : null, failure)));
   }
 
-  /** The loop on which all steps are taken. */
+  /** Returns the loop on which all steps run. */
   protected final Loop loop() {
     return loop;
   }
 
-  /** Whether it has started and not ended. */
+  /** Returns whether the task has started and has not exited yet. */
   protected final boolean isRunning() {
     return running;
   }

@@ -9,16 +9,20 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Why a task is stopped, and what follows from that.
+ * Describes why the agent stops a task, and which final status the task gets.
  *
- * @param grace the time between the stop signal and the forced end
- * @param state the task's final state; the next three complete its status
- * @param reported whether the agent reports that status as it does any other
+ * @param grace the time between the stop signal and killing the task
+ * @param state the task's final state. {@code message}, {@code err} and {@code reason} are the
+ *     other fields of its final status
+ * @param reported whether the agent reports the final status through its session
  */
 record StopCause(
     Duration grace, TaskState state, String message, String err, Reason reason, boolean reported) {
 
-  /** A manager has told it to end. */
+  /**
+   * Returns the cause for a task that the leader has told to stop. The reason is taken from the
+   * leader's status of the task.
+   */
   static StopCause desired(Duration grace, TaskStatus told) {
     Reason reason = Objects.requireNonNullElse(told.reason(), new Reason.Stopped("desired"));
     return new StopCause(
@@ -38,7 +42,10 @@ record StopCause(
     return withNode(grace, node, "the lease of its node has expired");
   }
 
-  /** Its disconnect policy allows no more than {@code silence} without a manager. */
+  /**
+   * Returns the cause for a task whose node has had no contact with a manager for {@code silence},
+   * the limit of the task's disconnect policy.
+   */
   static StopCause isolated(Duration grace, NodeId node, Duration silence) {
     String why = "the node heard of no manager for " + silence;
     return new StopCause(
@@ -54,12 +61,18 @@ record StopCause(
     return new StopCause(grace, state, message, err, other, reported);
   }
 
-  /** The same for a node that has no session to report in, and will have none. */
+  /**
+   * Returns a copy of this cause whose final status is not reported, for a node that has closed its
+   * session permanently.
+   */
   StopCause unreported() {
     return new StopCause(grace, state, message, err, reason, false);
   }
 
-  /** The final status of a task whose status was {@code last}. */
+  /**
+   * Returns the final status of the stopped task, keeping the container and health details of
+   * {@code last}.
+   */
   TaskStatus end(TaskStatus last, Instant now) {
     return new TaskStatus(state, now, message, err, reason, last.container(), last.health());
   }

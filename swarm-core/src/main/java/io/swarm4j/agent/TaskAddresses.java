@@ -10,14 +10,18 @@ import java.net.UnknownHostException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The addresses on which a task that shares the host's network stack can listen. */
+/**
+ * Computes the addresses at which a task listens and reaches other tasks, for runtimes whose tasks
+ * share the host's network stack.
+ */
 public final class TaskAddresses {
   private static final Ip LOCALHOST = Ip.v4(127, 0, 0, 1);
 
   private TaskAddresses() {}
 
   /**
-   * The task's addresses on this machine, in the order of its networks; 127.0.0.1 if it has none.
+   * Returns the addresses on this machine to which the task can bind, in the order of its networks.
+   * Returns only 127.0.0.1 if the task has no such address of its own.
    */
   public static List<InetAddress> of(TaskContext context) {
     PortMap shared = sharedBy(context);
@@ -34,25 +38,29 @@ public final class TaskAddresses {
   }
 
   /**
-   * The address that a task's status names for balancers: its first one if that is routed, as in a
-   * swarm with containers. Null for a loopback address, which they take by themselves.
+   * Returns the address to put in the task's status for load balancers. This is the task's first
+   * address if that is routable, as in a swarm that also runs containers. Returns null for a
+   * loopback address, which load balancers find without the status.
    */
   public static @Nullable Ip routed(TaskContext context) {
     InetAddress first = first(context);
     return first.isLoopbackAddress() ? null : Ip.of(first);
   }
 
-  /** Where ports are if the task shares its address with others; null if it does not. */
+  /** Returns the port mapping if the task shares 127.0.0.1 with other tasks, and null otherwise. */
   public static @Nullable PortMap sharedBy(TaskContext context) {
     return context.task().attachments().isEmpty() ? null : context.names().ports();
   }
 
-  /** The addresses that the task has within the swarm, whether it can listen on them or not. */
+  /**
+   * Returns the addresses that the swarm has assigned to the task, whether or not the task can bind
+   * to them.
+   */
   public static List<Ip> assigned(TaskContext context) {
     return context.task().attachments().stream().map(Attachment::address).toList();
   }
 
-  /** Where the task listens when it listens on {@code port}. */
+  /** Returns the socket address on this machine that corresponds to the task's own {@code port}. */
   public static InetSocketAddress own(TaskContext context, int port) {
     PortMap shared = sharedBy(context);
     InetSocketAddress elsewhere =
@@ -61,10 +69,12 @@ public final class TaskAddresses {
   }
 
   /**
-   * Where the task reaches {@code port} of one of {@code addresses}.
+   * Returns the socket address to which the task must connect in order to reach {@code port} on one
+   * of {@code addresses}.
    *
-   * @param addresses what {@link #resolve} has found
-   * @throws ConnectException if nothing in the swarm listens there, as far as that is known
+   * @param addresses the addresses that {@link #resolve} has returned for the destination
+   * @throws ConnectException if the port mapping shows that nothing in the swarm listens on that
+   *     port
    */
   public static InetSocketAddress reach(TaskContext context, List<InetAddress> addresses, int port)
       throws ConnectException {
@@ -89,16 +99,17 @@ public final class TaskAddresses {
     return new InetSocketAddress(first, port);
   }
 
-  /** The first of {@link #of}. */
+  /** Returns the first address on this machine to which the task can bind. See {@link #of}. */
   public static InetAddress first(TaskContext context) {
     return of(context).get(0);
   }
 
   /**
-   * The addresses behind {@code host} as the task sees them: names of the swarm first, then {@code
-   * localhost}, which is the task itself, and literal addresses.
+   * Resolves a host name from the task's point of view. The swarm's names are tried first, then
+   * {@code localhost}, which means the task itself, and finally IP literals. External DNS is not
+   * queried.
    *
-   * @throws UnknownHostException if the name is unknown
+   * @throws UnknownHostException if the name is unknown, or no manager is reachable to resolve it
    */
   public static List<InetAddress> resolve(TaskContext context, String host)
       throws UnknownHostException {
@@ -110,7 +121,8 @@ public final class TaskAddresses {
       return List.of(first(context));
     }
     if (host.matches("[0-9.]+") || host.contains(":")) {
-      return List.of(InetAddress.getByName(host)); // a literal: no look-up leaves the swarm
+      // The host is an IP literal, so this does not query DNS.
+      return List.of(InetAddress.getByName(host));
     }
     throw new UnknownHostException(
         host + ": no such name on the networks of task " + context.name());

@@ -13,18 +13,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a runtime needs to know of a task; templates are filled in.
+ * Everything that a {@link Runtime} needs to know in order to run a task. All templates have
+ * already been expanded.
  *
- * @param task the task
- * @param service the spec that it runs, with templates filled in, too
- * @param name name as users see it, such as {@code web.4}
- * @param env environment with templates filled in
- * @param hostname host name inside the task
- * @param files secrets and configs that it may read
- * @param names looks up services by name
- * @param nodeAddress address of the node it runs on
- * @param scope identity of the task's scope; null for the default scope. Unlike the name, no later
- *     scope has it, so a runtime keeps volumes under it
+ * @param task the task to run
+ * @param service the service spec that the task runs
+ * @param name the task's display name, such as {@code web.4}
+ * @param env the task's environment variables
+ * @param hostname the hostname inside the task
+ * @param files the secrets and configs that the task may read
+ * @param names the resolver with which the task looks up services by name
+ * @param nodeAddress the address of the task's node
+ * @param scope the id of the task's scope, or null for the default scope. Unlike a scope's name,
+ *     the id is never reused, so a runtime should store volumes under the id
  */
 public record TaskContext(
     Task task,
@@ -37,7 +38,7 @@ public record TaskContext(
     String nodeAddress,
     @Nullable ScopeId scope) {
 
-  /** One of the default scope. */
+  /** Creates the context of a task in the default scope. */
   public TaskContext(
       Task task,
       ServiceSpec service,
@@ -51,11 +52,11 @@ public record TaskContext(
   }
 
   /**
-   * A secret or config as a file.
+   * A secret or config that a task reads as a file.
    *
-   * @param templated whether the content is still to be filled in
-   * @param source which version it is; null if that is not known
-   * @param onChange what a new version does
+   * @param templated whether the content is a template that has not been expanded yet
+   * @param source the name and version of the secret or config, or null if they are unknown
+   * @param onChange how a new version affects running tasks
    */
   public record TaskFile(
       Kind kind,
@@ -65,44 +66,59 @@ public record TaskContext(
       @Nullable PayloadVersion source,
       ChangePolicy onChange) {
 
-    /** A file of unknown source that never changes. */
+    /** Creates a file that is not a template, has no known version and is never updated. */
     public TaskFile(Kind kind, FileTarget target, Payload content) {
       this(kind, target, content, false, null, ChangePolicy.NONE);
     }
 
-    /** The versions that files are, as far as that is known, each once. */
+    /**
+     * Returns the distinct secret and config versions of the given files. Files without a known
+     * version are skipped.
+     */
     public static List<PayloadVersion> versions(List<TaskFile> files) {
       return files.stream().map(TaskFile::source).filter(Objects::nonNull).distinct().toList();
     }
 
-    /** Whether this is another version of that file. */
+    /**
+     * Returns whether this file has the same kind and target as {@code other}, so that one can
+     * replace the other.
+     */
     public boolean isInPlaceOf(TaskFile other) {
       return kind == other.kind && target.equals(other.target);
     }
 
-    /** The absolute path inside the task. */
+    /** Returns the file's absolute path inside the task. */
     public String path() {
       return target.pathIn(kind.folder());
     }
 
-    /** The same with its content filled in. */
+    /** Returns a copy of this file whose content is the expanded template. */
     public TaskFile filledIn(Payload newContent) {
       return new TaskFile(kind, target, newContent, false, source, onChange);
     }
 
-    /** What the file is, which decides where it stands and how it is kept. */
+    /**
+     * Whether a file is a secret or a config, which determines its default directory and how it is
+     * stored.
+     */
     public enum Kind {
       SECRET,
       CONFIG;
 
-      /** Where such files stand inside the task, unless their target is an absolute path. */
+      /**
+       * Returns the directory inside the task against which relative targets of this kind are
+       * resolved.
+       */
       public String folder() {
         return this == SECRET ? FileTarget.SECRETS : "/";
       }
     }
   }
 
-  /** Without variables and files. */
+  /**
+   * Returns the task's name and id. Environment variables and files are omitted, because they may
+   * contain secrets.
+   */
   @Override
   public String toString() {
     return "TaskContext[" + name + ", task=" + task.id() + "]";

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The secrets and configs of one task: gives it new versions, and keeps their content out of its
- * status. For use on the agent's loop only.
+ * Manages the secrets and configs of one task on the agent. It passes new versions to the running
+ * task, and redacts their content from the task's status. This class is confined to the agent's
+ * loop.
  */
 final class TaskFiles {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRun.class);
@@ -38,7 +39,10 @@ final class TaskFiles {
     this.run = run;
   }
 
-  /** What the runtime is told of a new task, with its files and variables filled in. */
+  /**
+   * Builds the runtime's context for a new task, and remembers the task's files and variables for
+   * later redaction.
+   */
   TaskContext context(Assignment first) {
     given = first.files();
     TaskContext context = new TaskTemplates(agent, first).context();
@@ -46,12 +50,15 @@ final class TaskFiles {
     return context;
   }
 
-  /** The versions with which the task has started. */
+  /** Returns the versions of the secrets and configs with which the task was created. */
   List<PayloadVersion> givenVersions() {
     return TaskFile.versions(given);
   }
 
-  /** Gives a running task the new versions of secrets and configs that it shall have. */
+  /**
+   * Updates the secret and config files of a running task whose latest assignment has newer
+   * versions, if their change policy allows that.
+   */
   void refresh() {
     ContainerStatus running = run.status().container();
     if (running == null || !run.isAssigned() || refreshing || run.isStopping() || run.isOver()) {
@@ -87,10 +94,15 @@ final class TaskFiles {
     }
   }
 
-  /** Runtimes and tasks quote what they were given, which must not leave this node. */
+  /**
+   * Returns the status with the task's secrets, configs and environment values redacted. Error
+   * messages from runtimes and tasks may quote these values, which must not leave this node.
+   */
   TaskStatus redacted(TaskStatus reported) {
     if (!run.isAssigned() || !Disclosure.hasRuntimeText(reported)) {
-      return reported; // without a spec it is redacted when it is shown
+      // Without an assignment the values are unknown, so the status is redacted when it is
+      // displayed.
+      return reported;
     }
     Assignment latest = run.assignment();
     Redactor redactor = Redactor.ofTaskErrors(latest.service());

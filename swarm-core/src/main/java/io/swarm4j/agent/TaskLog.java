@@ -10,9 +10,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The output of one task: takes lines from it and hands them to those who read.
+ * Stores the output of one task and delivers it to readers. A runtime can use this class to
+ * implement {@link Container#logs}.
  *
- * <p>A reader takes a thread only while there is something for it to read. Thread-safe.
+ * <p>A reader occupies a thread only while there are lines for it to read. This class is
+ * thread-safe.
  */
 public final class TaskLog implements AutoCloseable {
   private final LogStorage storage;
@@ -22,10 +24,10 @@ public final class TaskLog implements AutoCloseable {
   private boolean ended;
 
   /**
-   * Of a task that has written nothing yet.
+   * Creates the log of a task that has not written any output yet.
    *
-   * @param time stamps the lines
-   * @param threads on which sinks are called; they may block
+   * @param time the clock that timestamps the lines
+   * @param threads the executor on which sinks are called. Sinks may block its threads
    */
   public TaskLog(LogStorage storage, Time time, Executor threads) {
     this.storage = storage;
@@ -33,18 +35,24 @@ public final class TaskLog implements AutoCloseable {
     this.threads = threads;
   }
 
-  /** Adds a line; {@code bytes} must not be changed afterwards. */
+  /** Appends a line with the current time. The caller must not modify {@code bytes} afterwards. */
   public void append(Stream stream, byte[] bytes) {
     storage.append(new LogLine(time.now(), stream, bytes));
     wakeFollowers();
   }
 
-  /** What is written there becomes lines; an unfinished line is added when it is closed. */
+  /**
+   * Returns an output stream whose content is split into lines and appended to this log. An
+   * incomplete last line is appended when the stream is closed.
+   */
   public OutputStream writer(Stream stream) {
     return new LineSplitter(line -> append(stream, line));
   }
 
-  /** There will be no more: those who follow get the end. Idempotent. */
+  /**
+   * Marks the output as complete, so that following readers end after the last line. This method is
+   * idempotent.
+   */
   public void end() {
     synchronized (this) {
       ended = true;
@@ -52,7 +60,10 @@ public final class TaskLog implements AutoCloseable {
     wakeFollowers();
   }
 
-  /** Starts a reading; see {@link Container#logs}. */
+  /**
+   * Starts delivering lines to a sink, and returns a handle that stops the reading. See {@link
+   * Container#logs}.
+   */
   public AutoCloseable read(LogOptions options, LogSink sink) {
     LogReader reader = new LogReader(this, storage, options, sink);
     synchronized (this) {
@@ -75,7 +86,7 @@ public final class TaskLog implements AutoCloseable {
     followers.remove(reader);
   }
 
-  /** Ends all readings and removes the lines. Idempotent. */
+  /** Ends all readings and removes the stored lines. This method is idempotent. */
   @Override
   public void close() {
     end();

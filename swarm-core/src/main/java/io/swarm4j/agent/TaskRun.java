@@ -21,13 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One task on its node: the state machine from ACCEPTED to its end. For use on the agent's loop
- * only.
+ * The state machine of one task on its node. It moves the task's {@link Container} from {@code
+ * ACCEPTED} towards the desired state, and reports each new status to the {@link Agent}.
+ *
+ * <p>This class owns the task's latest assignment, its container and its status. Both the actual
+ * and the desired state only move forward, so late or repeated messages do no harm. In return, a
+ * task that has ended is never restarted, and the leader must create a new task instead.
+ *
+ * <p>This class is confined to the agent's loop. The results of the container's asynchronous
+ * operations are passed back to that loop.
  */
 final class TaskRun {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRun.class);
 
-  /** Variable that tells a fenced task its token. */
+  /** The name of the environment variable that holds a fenced task's fencing token. */
   static final String FENCING_TOKEN = "SWARM_FENCING_TOKEN";
 
   private final Agent agent;
@@ -53,7 +60,10 @@ final class TaskRun {
     this.status = TaskStatus.of(TaskState.ASSIGNED, loop.now(), "");
   }
 
-  /** A task whose container was found running when the agent started. */
+  /**
+   * Creates the state machine for a container that the runtime recovered when the agent started.
+   * The task has no assignment until the leader sends one.
+   */
   static TaskRun adopted(Agent agent, Loop loop, Container container) {
     TaskRun run = new TaskRun(agent, loop, container.task());
     run.container = container;
@@ -74,46 +84,57 @@ final class TaskRun {
     return container;
   }
 
-  /** Whether nothing runs, or will run, for it any more. */
+  /** Returns whether the task has reached a terminal state. */
   boolean isOver() {
     return status.state().isTerminal();
   }
 
-  /** Whether nothing is reported of it any more. */
+  /**
+   * Returns whether the agent has stopped tracking the task, so that no further status is reported.
+   */
   boolean isAbandoned() {
     return gone;
   }
 
-  /** Whether it is neither over nor abandoned. */
+  /** Returns whether the task has neither reached a terminal state nor been abandoned. */
   boolean isLive() {
     return !gone && !isOver();
   }
 
-  /** Whether its container was told to stop. */
+  /** Returns whether the task's container has been told to stop. */
   boolean isStopping() {
     return stopping;
   }
 
-  /** What a manager has asked last; only if it {@linkplain #isAssigned has}. */
+  /**
+   * Returns the task's latest assignment. This method may be called only if {@link #isAssigned}
+   * returns true.
+   */
   Assignment assignment() {
     return Objects.requireNonNull(assignment);
   }
 
-  /** Changes its status within its state. */
+  /**
+   * Sets the task's status and notifies the agent. Unlike {@code become}, this method also accepts
+   * a status whose state is unchanged.
+   */
   void report(TaskStatus changed) {
     status = changed;
     agent.changed(this);
   }
 
-  /** Whether a manager of this session or an earlier one has asked for it. */
+  /**
+   * Returns whether the agent has received an assignment for this task, in the current session or
+   * an earlier one.
+   */
   boolean isAssigned() {
     return assignment != null;
   }
 
   /**
-   * The task was started here in a previous incarnation of the node, and nothing is left of it. It
-   * has ended with the node, which is no failure of its own; a task is used once, so another
-   * follows.
+   * Ends a task that a previous run of the node had started, but whose container no longer exists.
+   * The status attributes the end to the node's restart rather than to the task. A task never runs
+   * twice, so the leader replaces it.
    */
   void markLost(Assignment latest) {
     assignment = latest;
@@ -130,7 +151,10 @@ final class TaskRun {
     }
   }
 
-  /** Takes what the manager wants now; a desired state that goes back is ignored. */
+  /**
+   * Applies a new assignment and advances the task towards its desired state. A desired state that
+   * is earlier than the current desired state is ignored.
+   */
   void update(Assignment latest) {
     boolean adopted = assignment == null && container != null;
     assignment = latest;
@@ -149,15 +173,20 @@ final class TaskRun {
         files.refresh();
       }
     } catch (RuntimeException fault) {
-      fail(fault); // one task's fault is not to harm the others of its message
+      // Fail only this task, so that the other assignments in the message are still applied.
+      fail(fault);
     }
   }
 
-  /** A container that was found running is watched over as before. */
+  /**
+   * Resumes monitoring an adopted container when its first assignment arrives, starting from the
+   * status that the leader has stored.
+   */
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();
     if (isFenced() && isOver() && known.state().isTerminal()) {
-      // The container was found ended. It may be a copy of one that still runs on another machine.
+      // The adopted container has exited, but it may be a copy of a container that still runs on
+      // another machine. Its end must therefore not be reported.
       abandon();
       return;
     }
@@ -169,7 +198,8 @@ final class TaskRun {
               : new TaskStatus(
                   TaskState.STARTING, loop.now(), "starting", "", null, known.container());
       Container running = Objects.requireNonNull(container);
-      if (known.container() == null) { // the previous incarnation could not tell any more
+      // The previous run of the node did not get to report the container's status, so fetch it now.
+      if (known.container() == null) {
         then(running.start(), this::found);
       } else {
         watch(running);
@@ -192,7 +222,10 @@ final class TaskRun {
     readiness.followPorts(running);
   }
 
-  /** What is known of a running task, without that its node is unreachable. */
+  /**
+   * Returns the leader's status of a running task, without any reason that says that its node is
+   * unreachable.
+   */
   private static TaskStatus inReach(Task running) {
     TaskStatus known = running.status();
     return running.isDesiredAlive() && known.reason() instanceof Reason.NodeLost
@@ -245,7 +278,7 @@ final class TaskRun {
     }
   }
 
-  /** Takes the next step towards the desired state, if there is one. */
+  /** Starts or stops the task if its desired state requires that. */
   void advance() {
     if (isOver() || stopping) {
       return;
@@ -280,23 +313,26 @@ final class TaskRun {
     return assignment != null && assignment.service().isFenced();
   }
 
-  /** Its own stop grace period. */
+  /**
+   * Returns the stop grace period from the task's spec, or the default if the task has no
+   * assignment yet.
+   */
   Duration grace() {
     return assignment == null
         ? ContainerSpec.DEFAULT_STOP_GRACE
         : assignment.service().task().container().effectiveStopGrace();
   }
 
-  /** The same, but no more than {@code limit}. */
+  /** Returns the task's stop grace period, but at most {@code limit}. */
   Duration graceWithin(Duration limit) {
     return grace().compareTo(limit) < 0 ? grace() : limit;
   }
 
   /**
-   * The one way to stop a task. The first cause gives its final status; a later one can only
-   * shorten the grace period.
+   * Stops the task. The cause of the first call determines the final status, and a later call can
+   * only shorten the grace period.
    *
-   * @return completes on any thread once the container has stopped
+   * @return a stage that completes on any thread once the container has stopped
    */
   CompletionStage<Void> stop(StopCause cause) {
     if (!cause.reported()) {
@@ -324,7 +360,7 @@ final class TaskRun {
 
   private void exited(Exit exit) {
     if (isOver() || stopping) {
-      return; // the stop that caused it reports the end
+      return; // If the task is being stopped, stop() reports the final status.
     }
     readiness.close();
     end(FinalStatus.exited(status, loop.now(), exit));
@@ -334,7 +370,10 @@ final class TaskRun {
     end(FinalStatus.failed(status, loop.now(), failure));
   }
 
-  /** Once its lease has expired, how a task ends is not its own result. */
+  /**
+   * Ends the task with the given status, unless its lease has expired. In that case the expiry
+   * determines the final status, because it may have caused the exit.
+   */
   private void end(TaskStatus own) {
     StopCause expiry = agent.expiry(this);
     if (expiry == null) {
@@ -363,7 +402,10 @@ final class TaskRun {
     }
   }
 
-  /** Adds to a final status how the container has ended. */
+  /**
+   * Adds the container's exit code and result to a final status. Any other status is returned
+   * unchanged.
+   */
   TaskStatus withExit(TaskStatus next) {
     boolean job = assignment != null && assignment.service().mode().isJob();
     return container == null || !next.state().isTerminal()
@@ -371,7 +413,10 @@ final class TaskRun {
         : FinalStatus.withExit(next, container, job);
   }
 
-  /** Continues on the loop with what a stage brings; at once if it is there already. */
+  /**
+   * Passes the result of a stage to {@code next} on the loop, or fails the task if the stage fails.
+   * If the stage completes on the loop, this happens immediately.
+   */
   private <T> void then(CompletionStage<T> stage, Consumer<? super T> next) {
     stage.whenComplete(
         (value, failure) -> {
@@ -394,7 +439,7 @@ final class TaskRun {
         });
   }
 
-  /** Removes the container with all its traces; nothing is reported any more. */
+  /** Abandons the task and removes its container with all of its resources. */
   void remove() {
     abandon();
     if (container != null) {
@@ -409,17 +454,20 @@ final class TaskRun {
     }
   }
 
-  /** Completes once it has ended or is abandoned. */
+  /**
+   * Returns a stage that completes once the task has reached a terminal state or has been
+   * abandoned.
+   */
   CompletionStage<Void> over() {
     return over;
   }
 
-  /** Completes if its runtime says that it cannot be ended by force. */
+  /** Returns a stage that completes if the runtime reports that it cannot kill the task. */
   CompletionStage<Void> lingered() {
     return lingered;
   }
 
-  /** Lets go without touching the container. */
+  /** Stops monitoring and reporting the task, without stopping its container. */
   void abandon() {
     gone = true;
     over.complete(null);

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's end of the streams that a manager has opened in one session. For use on the agent's
- * loop only.
+ * The node's end of the streams that a manager has opened in one session, such as log readings,
+ * commands and connections. This class is confined to the agent's loop.
  */
 final class TaskStreams {
   private final Loop loop;
@@ -33,9 +33,9 @@ final class TaskStreams {
   private final Map<Long, OpenStream> open = new LinkedHashMap<>();
 
   /**
-   * Without streams yet.
+   * Creates the stream table for a session.
    *
-   * @param out sends to the manager; called on the loop
+   * @param out sends a message to the manager, and is called on the loop
    */
   TaskStreams(
       Loop loop,
@@ -53,11 +53,11 @@ final class TaskStreams {
   void handle(long id, ToTask part) {
     OpenStream stream = open.get(id);
     if (part instanceof ToTask.Open begin) {
-      if (stream == null) { // else the message has come twice
+      if (stream == null) { // If the stream already exists, the message is a duplicate.
         open(id, begin);
       }
     } else if (stream == null) {
-      return; // it is over, which the manager will learn or has just decided
+      return; // The stream has ended. The manager has either cancelled it or will receive its end.
     } else if (part instanceof ToTask.Cancel) {
       open.remove(id);
       stream.cancel();
@@ -156,7 +156,7 @@ final class TaskStreams {
     out.accept(new ToManager.StreamPart(session, id, part));
   }
 
-  /** The session is over, and so are its streams. */
+  /** Cancels all open streams, because the session has ended. */
   void close() {
     List<OpenStream> all = List.copyOf(open.values());
     open.clear();
@@ -171,16 +171,16 @@ final class TaskStreams {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  /** One stream. */
+  /** The node's end of one open stream. */
   interface OpenStream {
 
-    /** Begins; called once. */
+    /** Starts the stream's operation on the task's container. This method is called once. */
     void start(Container container);
 
-    /** Takes what the manager says. */
+    /** Handles a message from the manager, such as input or more credit. */
     void handle(ToTask part);
 
-    /** Ends it without a further word. */
+    /** Cancels the stream without sending a final message. */
     void cancel();
   }
 }

@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Fills in the templates of one task on its node, all within one budget. */
+/**
+ * Expands the templates in one task's environment, hostname, mounts, secrets and configs. All
+ * expansions of an instance share one {@link Template.Budget}.
+ */
 final class TaskTemplates implements Template.Values {
   private static final String RESOURCE = "DOCKER_RESOURCE_";
 
@@ -36,7 +39,7 @@ final class TaskTemplates implements Template.Values {
   }
 
   /**
-   * What the runtime is told.
+   * Returns the runtime's context for the task, with all templates expanded.
    *
    * @throws io.swarm4j.model.InvalidSpecException if a placeholder has no value
    */
@@ -72,7 +75,10 @@ final class TaskTemplates implements Template.Values {
         assignment.scope());
   }
 
-  /** The generic resources that a task was given, as Docker tells it of them. */
+  /**
+   * Returns the {@code DOCKER_RESOURCE_*} environment variables that list a task's generic
+   * resources, as Docker sets them.
+   */
   private static Map<String, String> resources(List<GenericResource> assigned) {
     Map<String, String> variables = new TreeMap<>();
     for (GenericResource resource : assigned) {
@@ -86,7 +92,10 @@ final class TaskTemplates implements Template.Values {
     return variables;
   }
 
-  /** The files with their content filled in. */
+  /**
+   * Returns the files with their templates expanded. Files that are not templates are returned
+   * unchanged.
+   */
   List<TaskFile> files(List<TaskFile> files) {
     return files.stream().map(this::file).toList();
   }
@@ -113,7 +122,8 @@ final class TaskTemplates implements Template.Values {
   }
 
   /**
-   * A variable's value. Other variables stand in it as they are written, so that there is no cycle.
+   * Expands the value of an environment variable. Other variables that it refers to are inserted
+   * without expansion, so that references cannot form a cycle.
    */
   private String variable(String name, String value) {
     inVariable = true;

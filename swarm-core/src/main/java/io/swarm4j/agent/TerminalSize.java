@@ -3,13 +3,13 @@ package io.swarm4j.agent;
 import io.swarm4j.model.Check;
 
 /**
- * Size of a terminal in characters.
+ * The size of a terminal in characters.
  *
- * @param columns width, at least 1
- * @param rows height, at least 1
+ * @param columns the width, from 1 to 65,535
+ * @param rows the height, from 1 to 65,535
  */
 public record TerminalSize(int columns, int rows) {
-  /** Most columns, and most rows, of a terminal. */
+  /** The maximum number of columns or rows. */
   public static final int LARGEST = 65_535;
 
   public TerminalSize {

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out each order to delete data once. For use on the agent's loop only. */
+/**
+ * Carries out the leader's orders to delete volumes. The leader repeats an order until the node
+ * confirms it, and this class ensures that a repeated order is not executed twice. This class is
+ * confined to the agent's loop.
+ */
 final class VolumeDeleter {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeDeleter.class);
 
@@ -24,7 +28,10 @@ final class VolumeDeleter {
     this.loop = loop;
   }
 
-  /** Takes the orders that the leader has not seen confirmed. One that failed is tried again. */
+  /**
+   * Starts each of the leader's pending orders that is neither running nor done. An order that has
+   * failed is therefore retried when the leader repeats it.
+   */
   void handle(List<String> texts) {
     List<VolumeDeletion> orders = texts.stream().map(VolumeDeletion::parse).toList();
     done.retainAll(orders);

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The named volumes that a node keeps for its tasks, and that outlive them. Thread-safe. */
+/**
+ * The named volumes that a runtime stores on its node. Volumes outlive the tasks that use them.
+ * Implementations must be thread-safe.
+ */
 public interface Volumes {
 
-  /** Those of a node that keeps none. */
+  /** An empty set of volumes, for runtimes that do not manage volumes themselves. */
   Volumes NONE =
       new Volumes() {
         @Override
@@ -23,20 +26,20 @@ public interface Volumes {
         }
       };
 
-  /** All of them, by name. */
+  /** Lists all volumes, ordered by name. */
   CompletionStage<List<Volume>> list();
 
   /**
-   * Deletes a volume with all that is in it.
+   * Deletes a volume and all of its data.
    *
-   * @return whether there was one of that name
+   * @return a stage that completes with whether the volume existed
    */
   CompletionStage<Boolean> remove(String name);
 
   /**
-   * One volume.
+   * A named volume on this node.
    *
-   * @param place where its files stand
+   * @param place the directory that contains the volume's files
    */
   record Volume(String name, Path place, Instant createdAt) {}
 }

@@ -1,8 +1,9 @@
 /**
- * The node's side: the state machine of its tasks, and the runtimes that run them.
+ * The agent that runs tasks on a node, and the interfaces that runtimes implement.
  *
- * <p>You need this package only to write a {@link io.swarm4j.agent.Runtime} of your own, or for the
- * {@link io.swarm4j.agent.ExecSpec} of a command in a task.
+ * <p>Applications need this package only to write their own {@link io.swarm4j.agent.Runtime}, or to
+ * describe a command in a task with {@link io.swarm4j.agent.ExecSpec}. To understand how a node
+ * works, start with {@link io.swarm4j.agent.Agent}.
  */
 @NullMarked
 package io.swarm4j.agent;

@@ -2,16 +2,20 @@ package io.swarm4j.agent.internal;
 
 import java.util.List;
 
-/** The connections that a balancer in an agent's process has handed to tasks. Thread-safe. */
+/**
+ * Provides the counts of the connections that a load balancer in the agent's process has forwarded
+ * to tasks. Implementations must be thread-safe.
+ */
 @FunctionalInterface
 public interface BalancedConnections {
-  /** Of a process without a balancer. */
+  /** An instance without any counts, for a process that has no load balancer. */
   BalancedConnections NONE = all -> List.of();
 
   /**
-   * Takes the counts; no later call has the same connections as new ones.
+   * Returns the connection counts by task. Each connection is reported as new by only one call.
    *
-   * @param all false for only those tasks that the balancer no longer uses
+   * @param all true to include all tasks, or false to include only the tasks to which the balancer
+   *     no longer routes
    */
   List<Sample> take(boolean all);
 }

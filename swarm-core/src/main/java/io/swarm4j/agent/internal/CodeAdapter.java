@@ -1,12 +1,18 @@
 package io.swarm4j.agent.internal;
 
-/** Code of this library that stands for a user's, whose package tells the threads of a task. */
+/**
+ * Implemented by library classes that wrap a user's task code. The runtime uses the package of the
+ * user's class, rather than that of the wrapper, to decide which threads belong to a task.
+ */
 public interface CodeAdapter {
 
-  /** The class of the user's code. */
+  /** Returns the class of the wrapped user code. */
   Class<?> origin();
 
-  /** The class of {@code code}, or of what it stands for. */
+  /**
+   * Returns the class of the user code that {@code code} wraps, or the class of {@code code} itself
+   * if it is not an adapter.
+   */
   static Class<?> originOf(Object code) {
     return code instanceof CodeAdapter adapter ? adapter.origin() : code.getClass();
   }

@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * The highest cumulative figures of a task whose counters vanish with its processes. Thread-safe.
+ * Remembers the highest CPU time and connection total of a task, because the operating system
+ * discards these counters when the task's processes exit. This class is thread-safe.
  */
 public final class LastUsage {
   private static final long MIN_PAUSE_MILLIS = 100;
@@ -16,7 +17,10 @@ public final class LastUsage {
   private long cpuNanos;
   private long connections;
 
-  /** Notes a sample, and returns it with figures that are not below earlier ones. */
+  /**
+   * Records a sample, and returns it with its cumulative values raised to the highest values seen
+   * so far.
+   */
   public synchronized Usage note(Usage now) {
     cpuNanos = Math.max(cpuNanos, now.cpuNanos());
     connections = Math.max(connections, now.connections());
@@ -24,14 +28,18 @@ public final class LastUsage {
         cpuNanos, now.memoryBytes(), now.processes(), now.openConnections(), connections);
   }
 
-  /** The figures of a task that does not run. */
+  /**
+   * Returns the usage of a task that is not running. It has the last cumulative values, and zero
+   * for all current values.
+   */
   public synchronized Usage ofEnded() {
     return new Usage(cpuNanos, 0, 0, 0, connections);
   }
 
   /**
-   * Samples a task of a job while it runs, because it ends without notice. The pause is a tenth of
-   * its age, which bounds the share that the last sample misses.
+   * Samples a job's task periodically while it runs, because the task may exit at any time and its
+   * counters are then lost. The interval is a tenth of the task's age, between 100 ms and 5 s,
+   * which limits the share of usage that the last sample misses.
    */
   public static void follow(Container job, Loop loop, BooleanSupplier running) {
     follow(job, loop, running, 0);

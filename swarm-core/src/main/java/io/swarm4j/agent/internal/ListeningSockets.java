@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Looks a listening TCP socket up in the tables of Linux. Unlike a probe's connection, this goes
- * unnoticed by a server, which may serve a single client or fail on one that sends nothing.
+ * Finds listening TCP sockets in Linux's {@code /proc/net} tables. Unlike a probe's connection,
+ * this lookup is invisible to the server. That matters for servers that accept only one client, or
+ * that fail when a client sends nothing.
  */
 public final class ListeningSockets {
   private static final List<Path> TABLES =
@@ -29,17 +30,19 @@ public final class ListeningSockets {
   private ListeningSockets() {}
 
   /**
-   * Whether a socket accepts connections to an address. Blocks.
+   * Checks whether a socket listens on the address, either directly or through a wildcard address.
+   * This method blocks.
    *
-   * @return empty if the system has no such tables, or the address may be in another namespace
+   * @return the answer, or an empty result if the system has no socket tables. The result is also
+   *     empty for a non-loopback address, which may be in another network namespace
    */
   public static Optional<Boolean> include(InetSocketAddress address) {
     return address.getAddress().isLoopbackAddress() ? include(address, TABLES) : Optional.empty();
   }
 
   /**
-   * Whether a socket listens on exactly this address of a task: not on all addresses, and not on
-   * 127.0.0.1, which other programs use, too. Blocks.
+   * Returns whether a socket listens on exactly this address of a task. Wildcard addresses and
+   * 127.0.0.1 do not count, because other programs may use them too. This method blocks.
    */
   static boolean includeOwn(InetSocketAddress address) {
     return !address.getAddress().getHostAddress().equals("127.0.0.1")
@@ -52,10 +55,10 @@ public final class ListeningSockets {
 
   private static Optional<Boolean> include(
       InetSocketAddress address, List<Path> tables, boolean wildcards) {
-    boolean filled = false; // some emulations of Linux have tables that stay empty
+    boolean filled = false; // Some Linux emulations have socket tables that are always empty.
     for (Path table : tables) {
       try (BufferedReader rows = Files.newBufferedReader(table, StandardCharsets.US_ASCII)) {
-        rows.readLine(); // the heading
+        rows.readLine(); // Skip the header line.
         for (String row = rows.readLine(); row != null; row = rows.readLine()) {
           filled = true;
           String[] cells = row.strip().split(" +", 5);
@@ -66,13 +69,17 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // not Linux, or no IPv6
+        // The table does not exist on other operating systems, or without IPv6.
       }
     }
     return filled ? Optional.of(false) : Optional.empty();
   }
 
-  /** {@code local} is ADDRESS:PORT in hexadecimal, the address as words in the machine's order. */
+  /**
+   * Returns whether a socket that is bound to {@code local} accepts connections to {@code wanted}.
+   * {@code local} has the form ADDRESS:PORT in hexadecimal, with the address as 32-bit words in
+   * native byte order.
+   */
   private static boolean accepts(String local, InetSocketAddress wanted, boolean wildcards)
       throws IOException {
     int colon = local.indexOf(':');
@@ -93,7 +100,7 @@ public final class ListeningSockets {
         InetAddress.getByAddress(bytes.array()), Integer.parseInt(cell.substring(colon + 1), 16));
   }
 
-  /** The ports on which sockets listen at exactly this address. Blocks. */
+  /** Returns the ports on which sockets listen at exactly this address. This method blocks. */
   public static Set<Integer> portsAt(InetAddress address) {
     Set<Integer> ports = new HashSet<>();
     for (Path table : TABLES) {
@@ -107,13 +114,16 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // not Linux, or no IPv6
+        // The table does not exist on other operating systems, or without IPv6.
       }
     }
     return ports;
   }
 
-  /** Where those of some sockets lead that were not accepted by one of them. Blocks. */
+  /**
+   * Returns the remote addresses of the outgoing connections among the sockets with the given
+   * inodes. Connections that one of these sockets has accepted are excluded. This method blocks.
+   */
   public static Set<InetSocketAddress> calledBy(Set<String> inodes) {
     Set<Integer> listening = new HashSet<>();
     Map<InetSocketAddress, Integer> localPorts = new HashMap<>();
@@ -130,7 +140,7 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // not Linux, or no IPv6
+        // The table does not exist on other operating systems, or without IPv6.
       }
     }
     localPorts.values().removeIf(listening::contains);

@@ -9,59 +9,73 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relays at which injected faults act on the traffic of tasks. A task's name resolver
- * implements this if, and only if, its swarm has faults switched on. Thread-safe.
+ * Gives runtimes the relays through which a task's traffic must pass so that injected network
+ * faults can affect it. A task's name resolver implements this interface exactly when its swarm has
+ * fault injection enabled. Implementations must be thread-safe.
  *
- * <p>A destination is an address as the swarm knows it: that of a task, service or node, also where
- * all share 127.0.0.1. A relay is a port of 127.0.0.1. A null result means that no fault can apply,
- * as with the task's own address or one outside the swarm: the runtime does what it does without
- * faults.
+ * <p>A destination is the address of a task, service or node within the swarm, even on a machine
+ * where all tasks share 127.0.0.1. A relay is a port on 127.0.0.1. A null result means that no
+ * fault can apply, as for the task's own address or an address outside the swarm. The runtime then
+ * connects as it would without fault injection.
  */
 public interface Relays {
 
-  /** Declares, before a task starts, that its runtime asks for the relay of all its traffic. */
+  /**
+   * Declares that the runtime will route all of a task's traffic through relays. Call this method
+   * before the task starts.
+   */
   void covers(TaskId task);
 
   /**
-   * Declares that a task's traffic passes no relay, but that its runtime knows where it can go.
+   * Declares that a task's traffic bypasses the relays, but that the runtime knows its possible
+   * destinations.
    *
-   * @param destinations those that the task was given or is connected to, with port 0 for any;
-   *     blocks while the task runs
+   * @param destinations supplies the addresses that the task was configured with or is connected
+   *     to, where port 0 means any port. The supplier may block while the task is running
    */
   void calls(TaskId task, Supplier<Set<InetSocketAddress>> destinations);
 
   /**
-   * Notes that code in this JVM has got the bare address of a peer. Unless it asks for relays, too,
-   * its traffic passes none.
+   * Records that a task in this JVM has resolved the plain address of a peer. Unless the task also
+   * requests relays, its traffic to that peer bypasses them.
    */
   void resolved(TaskId task);
 
   /**
-   * Where one TCP connection has to go, which the task opens right now. Blocks for a moment. During
-   * a partition the result does not answer, so that the attempt times out.
+   * Returns the relay for a single TCP connection that the task is about to open, or null if no
+   * fault can apply. This method blocks briefly. During a partition, the returned address does not
+   * answer, so that the connection attempt times out.
    *
    * @throws java.net.ConnectException if the destination refuses the connection
    */
   @Nullable InetSocketAddress connect(TaskId task, InetSocketAddress destination)
       throws IOException;
 
-  /** Where any number of TCP connections have to go; valid as long as the task runs. */
+  /**
+   * Returns a relay for any number of TCP connections to the destination, or null if no fault can
+   * apply. The relay stays valid while the task runs.
+   */
   @Nullable InetSocketAddress streams(TaskId task, InetSocketAddress destination)
       throws IOException;
 
   /**
-   * Where datagrams have to go, and replies come from; valid as long as the task runs. The receiver
-   * sees the task's address with another port, as behind a NAT.
+   * Returns the relay to which the task must send datagrams for the destination, or null if no
+   * fault can apply. Replies come from the same relay, which stays valid while the task runs. The
+   * receiver sees the task's address with a different port, as behind NAT.
    */
   @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
       throws IOException;
 
   /**
-   * Where all share 127.0.0.1: the task for which a relay has connected from a port of the machine;
-   * null if none has.
+   * Returns the address of the task for which a relay has opened a TCP connection from the given
+   * local port, or null if no relay uses that port. This identifies clients when all tasks share
+   * 127.0.0.1.
    */
   @Nullable Ip caller(int machinePort);
 
-  /** The same for datagrams. Replies go to that address with that port. */
+  /**
+   * Returns the address of the task for which a relay sends datagrams from the given local port, or
+   * null if no relay uses that port. Replies must be sent to that address and the same port.
+   */
   @Nullable Ip sender(int machinePort);
 }

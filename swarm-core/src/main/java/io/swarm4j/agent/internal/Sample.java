@@ -3,16 +3,18 @@ package io.swarm4j.agent.internal;
 import io.swarm4j.model.TaskId;
 
 /**
- * What one node has measured of a task.
+ * One node's measurement of a task's resource usage.
  *
- * <p>Connections are counted in one of two ways. A container with a network stack of its own knows
- * their total. Otherwise they are counted where they are handed to the task, which may be on
- * several nodes, and each of these reports a connection once: a lost report loses it.
+ * <p>Connections are counted in one of two ways. A container with its own network stack provides
+ * their total. For other tasks, each node that forwards connections to the task counts them and
+ * reports each connection once, so a lost report loses its connections.
  *
- * @param cpuNanos CPU time since the task started
- * @param open connections that are open
- * @param connections total since the task started, if its runtime counts them
- * @param newConnections those that this node has handed to it since its last sample
+ * @param cpuNanos the CPU time since the task started, in nanoseconds
+ * @param open the number of open connections
+ * @param connections the total number of connections since the task started, if its runtime counts
+ *     them
+ * @param newConnections the number of connections that this node has forwarded to the task since
+ *     its last sample
  */
 public record Sample(
     TaskId task,
@@ -23,17 +25,20 @@ public record Sample(
     long connections,
     long newConnections) {
 
-  /** Cumulative figures alone. */
+  /** Returns a sample that contains only the cumulative CPU time and connection total. */
   public static Sample ofTotals(TaskId task, long cpuNanos, long connections) {
     return new Sample(task, cpuNanos, 0, 0, 0, connections, 0);
   }
 
-  /** Connections that a node has handed to a task. */
+  /** Returns a sample that contains only the connections that a node has forwarded to a task. */
   public static Sample ofConnections(TaskId task, long open, long newConnections) {
     return new Sample(task, 0, 0, 0, open, 0, newConnections);
   }
 
-  /** The part that may be reported twice. */
+  /**
+   * Returns a sample with only the cumulative values, which can be reported twice without being
+   * counted twice.
+   */
   public Sample repeatable() {
     return ofTotals(task, cpuNanos, connections);
   }

@@ -11,18 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TCP port at which attempts to connect time out, as at a machine without power: a listener whose
- * backlog is full. A closed port would refuse them at once.
+ * Occupies a TCP port so that connection attempts time out, as they would if the machine had lost
+ * power. A closed port would refuse them immediately, so this class opens a listener and fills its
+ * backlog.
  */
 public final class SilentPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilentPort.class);
 
-  /** Connections that fill a backlog of one, which Linux takes to mean two. */
+  /**
+   * The number of connections that fill a backlog of one. Linux queues one connection more than the
+   * backlog.
+   */
   private static final int FILLERS = 2;
 
   private final List<Closeable> sockets = new ArrayList<>();
 
-  /** Occupies a port; without effect if it is taken. */
+  /** Occupies the given address. This has no effect if the port is already in use. */
   public SilentPort(InetSocketAddress address) {
     try {
       ServerSocket listener = new ServerSocket();

@@ -5,13 +5,20 @@ import io.swarm4j.agent.protocol.ToNode;
 import java.util.function.Consumer;
 
 /**
- * The receiver of a connection from the only process that can be its node: a node of an embedded
- * swarm, or that of a swarm's only manager. A copy of its disk would be another swarm, so the
- * leader need not wait for the lease of an earlier process.
+ * Marks a connection to the dispatcher as coming from the only process that can run its node. This
+ * holds for a node of an embedded swarm and for a swarm's only manager, because a copy of their
+ * data would form a different swarm.
+ *
+ * <p>When such a node restarts, the leader need not wait for the lease of its previous process to
+ * expire, so fenced tasks are replaced sooner. The record has no state of its own, and forwards
+ * each message to {@code receiver} on the calling thread.
  */
 public record SoleProcess(Consumer<ToNode> receiver) implements Consumer<ToNode> {
 
-  /** Marks each connection over {@code direct}, which must lead to a dispatcher in this JVM. */
+  /**
+   * Returns a {@link Managers} that marks each of its connections as coming from a sole process.
+   * {@code direct} must lead to a dispatcher in this JVM.
+   */
   public static Managers over(Managers direct) {
     return (receiver, closed) -> direct.connect(new SoleProcess(receiver), closed);
   }

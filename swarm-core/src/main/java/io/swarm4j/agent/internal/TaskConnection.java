@@ -14,7 +14,10 @@ import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Connects streams to a TCP port of a task on this machine; see {@code Container.connect}. */
+/**
+ * Connects a pair of streams to a TCP port of a task on this machine. Runtimes use this class to
+ * implement {@code Container.connect}.
+ */
 public final class TaskConnection {
   private static final int CONNECT_MILLIS = 5_000;
   private static final int CHUNK = 32 * 1024;
@@ -22,11 +25,13 @@ public final class TaskConnection {
   private TaskConnection() {}
 
   /**
-   * For a task that shares the network of its machine, where other programs may listen on all
-   * addresses. Blocks.
+   * Connects to a task that shares the machine's network stack. The connection is refused unless
+   * the port is known to be the task's, because another program may listen on the same port on all
+   * addresses. This method blocks.
    *
-   * @param own where the task would listen on {@code port}
-   * @param known whether the port is known to be the task's
+   * @param own the socket address at which the task would listen on {@code port}
+   * @param known whether the caller already knows that the port is the task's. If false, the
+   *     kernel's socket tables are checked
    */
   public static Interaction openShared(
       InetSocketAddress own, int port, boolean known, ExecStreams streams, BlockingWork work)
@@ -39,9 +44,10 @@ public final class TaskConnection {
   }
 
   /**
-   * Connects, and copies in both directions on two threads. Blocks.
+   * Connects to the target, and starts two worker threads that copy the data in both directions.
+   * This method blocks until the connection is established.
    *
-   * @param source null for the address that the routes choose
+   * @param source the local address to connect from, or null to let the operating system choose
    */
   public static Interaction open(
       @Nullable InetAddress source,
@@ -74,7 +80,8 @@ public final class TaskConnection {
       socket.shutdownOutput();
       return 0;
     } catch (IOException closedByTask) {
-      return 1; // what the task has sent before is still delivered
+      // The task has closed the connection. The data that it sent before is still delivered.
+      return 1;
     }
   }
 
@@ -95,7 +102,7 @@ public final class TaskConnection {
     try {
       socket.close();
     } catch (IOException broken) {
-      // it is closed all the same
+      // The socket is closed despite the error.
     }
   }
 }

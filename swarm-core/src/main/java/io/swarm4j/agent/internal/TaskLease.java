@@ -5,16 +5,20 @@ import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 
 /**
- * The permission of one task to run: one deadline on the monotonic clock of its process. Once the
- * deadline has passed, nothing renews it, whether or not a timer has noticed. Thread-safe.
+ * The permission for one task to run until a deadline on this process's monotonic clock.
+ *
+ * <p>Expiry is final. Once the deadline has passed, the lease cannot be renewed, even if no timer
+ * has noticed the expiry yet. A renewal that arrives slightly late therefore costs the task, but
+ * can never revive a task that the leader has already replaced. This class is thread-safe, so that
+ * the task's own threads can check the lease.
  */
 public final class TaskLease {
   private final Loop clock;
   private MonotonicTime deadline;
 
-  /** A container whose code can ask whether its lease is held. */
+  /** Implemented by containers whose task code can check whether its lease is still held. */
   public interface Holder {
-    /** Called before the container starts, if its task is fenced. */
+    /** Passes the lease to the container of a fenced task before the container starts. */
     void runUnder(TaskLease lease);
   }
 
@@ -27,12 +31,15 @@ public final class TaskLease {
     return remaining().compareTo(Duration.ZERO) > 0;
   }
 
-  /** The time until the deadline; zero or negative if it has expired. */
+  /** Returns the time until the deadline, which is zero or negative if the lease has expired. */
   public synchronized Duration remaining() {
     return MonotonicTime.now(clock).until(deadline);
   }
 
-  /** Moves the deadline, unless it has passed; returns whether it is earlier than before. */
+  /**
+   * Sets a new deadline, unless the lease has already expired. Returns whether the deadline has
+   * moved to an earlier time, in which case the caller must reschedule its timer.
+   */
   public synchronized boolean renew(MonotonicTime newDeadline) {
     if (!isHeld()) {
       return false;

@@ -4,11 +4,14 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Reason;
 import java.util.List;
 
-/** The rejection of a task by a node that cannot pull and has not registered its image. */
+/**
+ * Builds the failure for a task whose image is not registered with a runtime that cannot pull
+ * images.
+ */
 public final class UnknownImage {
   private UnknownImage() {}
 
-  /** Names the image, and those that the node has. */
+  /** Returns a failure that names the missing image and lists the registered images. */
   public static TaskFailure failure(String image, List<String> registered) {
     String known = registered.isEmpty() ? "none" : String.join(", ", registered);
     String text = "no such image: " + image + " (registered: " + known + ")";

@@ -6,16 +6,18 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that make up a question for usage. */
+/** The requests with which managers and nodes collect the resource usage of tasks. */
 public sealed interface UsageRequest {
 
-  /** How long the leader waits for the nodes. */
+  /** How long the leader waits for the nodes to send their samples. */
   Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * From any manager to the leader: ask the nodes, and add up. Null stands for all.
+   * Asks the leader to collect samples from the nodes and add them up. Any manager may send this
+   * request. The scope, service and task select what is summed, and null selects all.
    *
-   * @param checkpoint whether the figures are stored at once, as before the swarm closes
+   * @param checkpoint whether the leader stores the totals immediately, as it does before the swarm
+   *     closes
    */
   record Sum(
       @Nullable String scope,
@@ -24,9 +26,15 @@ public sealed interface UsageRequest {
       boolean checkpoint)
       implements UsageRequest {}
 
-  /** From the leader to a node: sample these tasks, and report what your balancer has counted. */
+  /**
+   * The leader's request that a node sample the given tasks and report the connections that its
+   * load balancer has counted.
+   */
   record Measure(List<TaskId> tasks) implements UsageRequest {}
 
-  /** From the leader to a manager's node: keep these totals, which are not stored, for the next. */
+  /**
+   * The leader's request that a manager's node keep usage totals that are not stored yet, so that
+   * the next leader can recover them.
+   */
   record Remember(List<Sample> totals) implements UsageRequest {}
 }

@@ -4,21 +4,23 @@ import io.swarm4j.model.ScopeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order to a node to delete data. It is repeated until the node has confirmed it.
+ * The leader's order to a node to delete a volume. The order is repeated until the node confirms
+ * it.
  *
- * @param scope null for the default scope
- * @param volume its name; empty for all volumes of a named scope
- * @param revision when it was ordered, which tells it from a later order for the same name
+ * @param scope the volume's scope, or null for the default scope
+ * @param volume the volume's name, or an empty string for all volumes of a named scope
+ * @param revision the revision at which the deletion was ordered, which distinguishes it from a
+ *     later order for the same name
  */
 public record VolumeDeletion(@Nullable ScopeId scope, String volume, long revision) {
-  /** Reads {@link #text}. */
+  /** Parses an order from the format of {@link #text}. */
   public static VolumeDeletion parse(String text) {
     String[] parts = text.split("/", 3);
     return new VolumeDeletion(
         parts[1].isEmpty() ? null : ScopeId.parse(parts[1]), parts[2], Long.parseLong(parts[0]));
   }
 
-  /** The form in which it is sent. */
+  /** Returns the order in its wire format, {@code <revision>/<scope id>/<volume>}. */
   public String text() {
     return revision + "/" + (scope == null ? "" : scope.toString()) + "/" + volume;
   }

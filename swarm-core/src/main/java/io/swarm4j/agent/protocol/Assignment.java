@@ -10,14 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that a node shall bring to its desired state, with just what it needs for that.
+ * A task that the leader assigns to a node, together with everything that the node needs to bring
+ * the task to its desired state. The assignment is immutable and self-contained, so the agent needs
+ * no copy of the swarm's state and receives only the secrets of its own tasks.
  *
- * @param task the task
- * @param service the spec that it runs
- * @param name name as users see it, such as {@code web.4}
- * @param files the secrets and configs that it may read
- * @param networks the networks that it is on; none from managers that do not tell them
- * @param scope identity of the task's scope; null for the default scope
+ * @param task the task, including its desired state
+ * @param service the service spec that the task runs
+ * @param name the task's display name, such as {@code web.4}
+ * @param files the secrets and configs that the task may read
+ * @param networks the task's networks, or an empty list if the manager does not send them
+ * @param scope the id of the task's scope, or null for the default scope
  */
 public record Assignment(
     Task task,
@@ -31,13 +33,15 @@ public record Assignment(
     networks = networks == null ? List.of() : List.copyOf(networks);
   }
 
-  /** One of the default scope. */
+  /** Creates the assignment of a task in the default scope. */
   public Assignment(
       Task task, ServiceSpec service, String name, List<TaskFile> files, List<Network> networks) {
     this(task, service, name, files, networks, null);
   }
 
-  /** One that says nothing of networks. */
+  /**
+   * Creates the assignment of a task in the default scope, without information about its networks.
+   */
   public Assignment(Task task, ServiceSpec service, String name, List<TaskFile> files) {
     this(task, service, name, files, List.of());
   }

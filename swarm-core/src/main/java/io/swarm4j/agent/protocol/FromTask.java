@@ -8,89 +8,98 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UsageReport;
 import java.util.List;
 
-/** What a node says in a stream; {@link End} comes last, exactly once. */
+/**
+ * A message from a node to a manager within a task stream. Every stream ends with exactly one
+ * {@link End}.
+ */
 public sealed interface FromTask {
 
-  /** What a log line counts beyond its bytes. */
+  /** The flow-control credit, in bytes, that each log line costs in addition to its length. */
   int LINE_COST = 32;
 
   /**
-   * Lines of output, in order.
+   * A batch of log lines, in order.
    *
-   * @param afterLoss whether others that belong before them are missing
+   * @param afterLoss whether earlier lines are missing before this batch
    */
   record Lines(List<LogLine> lines, boolean afterLoss) implements FromTask {
     public Lines {
       lines = List.copyOf(lines);
     }
 
-    /** Lines before which none is missing. */
+    /** Creates a batch that does not follow any missing lines. */
     public Lines(List<LogLine> lines) {
       this(lines, false);
     }
   }
 
-  /** All lines that there were when the stream was opened have been sent. */
+  /** Signals that all log lines that existed when the stream was opened have been sent. */
   record CaughtUp() implements FromTask {}
 
-  /** Pieces of output, in order. */
+  /** A batch of output pieces from a command, attachment or connection, in order. */
   record Output(List<Piece> pieces) implements FromTask {
     public Output {
       pieces = List.copyOf(pieces);
     }
   }
 
-  /** That much more input may be sent. */
+  /** Allows the manager to send the given number of additional input bytes. */
   record InputCredit(long bytes) implements FromTask {}
 
-  /** The task has accepted the connection. */
+  /** Signals that the task has accepted the TCP connection. */
   @SinceLevel(3)
   record Connected() implements FromTask {}
 
   /**
-   * A node's samples.
+   * A node's usage samples, in answer to the leader's request.
    *
-   * @param silent the tasks for which its runtime gave none
+   * @param silent the tasks for which the runtime failed to return a sample in time
    */
   @SinceLevel(3)
   record Measured(List<Sample> samples, List<TaskId> silent) implements FromTask {}
 
-  /** The leader's answer to a question for usage. */
+  /** The leader's answer to a request for the total usage. */
   @SinceLevel(3)
   record Summed(UsageReport report) implements FromTask {}
 
-  /** The stream is over. */
+  /** The last message of a stream, which carries its outcome. */
   record End(Outcome outcome) implements FromTask {}
 
-  /** A piece of output. */
+  /** A chunk of bytes from stdout or stderr. */
   record Piece(LogSink.Stream stream, byte[] bytes) {}
 
-  /** How a stream ended. */
+  /** The result with which a stream ended. */
   sealed interface Outcome {
 
-    /** All that was asked for was done. */
+    /** The request completed successfully. */
     record Done() implements Outcome {}
 
-    /** The command or task has ended with an exit code. */
+    /** The command or task exited with the given exit code. */
     record Exited(int code) implements Outcome {}
 
-    /** It did not come about, or was cut off. */
+    /** The request could not be started, or was aborted before it completed. */
     record Failed(Cause cause, String text) implements Outcome {}
   }
 
-  /** Kinds of failures. */
+  /** The reason why a stream failed. */
   enum Cause {
-    /** The node has no session now, or lost it. */
+    /** The node has no session with the leader, or lost its session while the stream was open. */
     NODE_UNREACHABLE,
-    /** The node has nothing of that task, not yet or no longer. */
+    /**
+     * The node has no container for the task, because the container has not been created yet or has
+     * been removed.
+     */
     NO_SUCH_TASK,
-    /** The runtime refused or failed. */
+    /** The runtime rejected the request or failed to carry it out. */
     REFUSED,
     /** The node did not answer in time. */
     TIMED_OUT
   }
 
-  /** The cost of a line, in the unit of {@link ToTask.Credit}. */
+  /**
+   * Returns the flow-control credit that a log line consumes, in the bytes that {@link
+   * ToTask.Credit} grants.
+   */
   static int cost(LogLine line) {
     return line.bytes().length + LINE_COST;
   }

@@ -3,23 +3,27 @@ package io.swarm4j.agent.protocol;
 import io.swarm4j.model.NodeId;
 import java.util.function.Consumer;
 
-/** Opens streams to tasks, wherever their nodes are. Thread-safe. */
+/**
+ * Opens streams to tasks, for example to read logs or run commands, regardless of the node on which
+ * a task runs. Implementations must be thread-safe.
+ */
 public interface NodeStreams {
 
   /**
-   * Asks something of a task. Does not block and does not throw: whatever goes wrong comes as
-   * {@link FromTask.End}.
+   * Opens a stream that carries a request to a task. This method neither blocks nor throws, and
+   * every failure is delivered as a {@link FromTask.End}.
    *
-   * @param node where the task is
-   * @param credit how much output may come, see {@link ToTask}
-   * @param receiver gets what the node says, one call at a time, on any thread; must not block
+   * @param node the node on which the task runs
+   * @param credit the number of output bytes that the node may send initially, as described in
+   *     {@link ToTask}
+   * @param receiver receives the node's messages one at a time, on any thread, and must not block
    */
   Stream open(NodeId node, TaskRequest request, long credit, Consumer<FromTask> receiver);
 
-  /** The manager's end of a stream. Thread-safe; no method blocks. */
+  /** The manager's end of a stream. Implementations must be thread-safe and must not block. */
   interface Stream {
 
-    /** Says something; dropped once the stream is over. */
+    /** Sends a message to the node. The message is dropped if the stream has ended. */
     void send(ToTask message);
   }
 }

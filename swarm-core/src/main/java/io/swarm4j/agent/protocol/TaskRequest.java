@@ -7,45 +7,58 @@ import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 
-/** What a manager asks of one task of a node; each opens a stream. */
+/**
+ * An operation that a manager requests on one of a node's tasks. Each request opens its own stream.
+ */
 public sealed interface TaskRequest {
 
-  /** The task. */
+  /** Returns the id of the task to which the request applies. */
   TaskId task();
 
-  /** Its output, as {@link FromTask.Lines}. */
+  /** Requests the task's log, which arrives as {@link FromTask.Lines}. */
   record ReadLogs(TaskId task, LogOptions options) implements TaskRequest {}
 
-  /** A command beside it; outputs come as {@link FromTask.Output}. */
+  /**
+   * Requests that a command be run in the task. The command's output arrives as {@link
+   * FromTask.Output}.
+   */
   record Exec(TaskId task, ExecSpec spec) implements TaskRequest {}
 
   /**
-   * A connection to its own input and outputs; outputs come as {@link FromTask.Output}.
+   * Requests an attachment to the input and output of the task's main program. The output arrives
+   * as {@link FromTask.Output}.
    *
-   * @param stdin whether input will be sent
+   * @param stdin whether the manager will send input
    */
   record Attach(TaskId task, boolean stdin) implements TaskRequest {}
 
-  /** Its end, as if it had failed by itself; the stream ends once it has. */
+  /**
+   * Requests that the task's container be stopped, so that the task ends as if its program had
+   * exited on its own. The stream ends once the container has stopped.
+   */
   record Stop(TaskId task, Duration grace) implements TaskRequest {}
 
   /**
-   * A signal to what runs it; the stream ends once that is sent.
+   * Requests that a signal be sent to the task. The stream ends once the signal has been sent.
    *
-   * @param name such as {@code HUP}
+   * @param name the name of the signal, such as {@code HUP}
    */
   record Signal(TaskId task, String name) implements TaskRequest {}
 
   /**
-   * A TCP connection to one of its ports. {@link FromTask.Connected} tells that it has accepted;
-   * what it sends comes as {@link FromTask.Output}, and ends with an empty piece.
+   * Requests a TCP connection to one of the task's ports. The node sends {@link FromTask.Connected}
+   * once the task has accepted the connection. The task's data arrives as {@link FromTask.Output},
+   * and an empty piece marks its end.
    *
-   * @param drain how long the connection may delay the stop of the task
+   * @param drain how long the open connection may delay stopping the task
    */
   @SinceLevel(3)
   record Connect(TaskId task, int port, Duration drain) implements TaskRequest {}
 
-  /** A step of a question for usage, which concerns many tasks. */
+  /**
+   * Carries a request for resource usage. It concerns many tasks, so {@link #task} throws an
+   * exception.
+   */
   @SinceLevel(3)
   record Meter(UsageRequest request) implements TaskRequest {
     @Override

@@ -9,18 +9,27 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a node says to a manager. */
+/**
+ * A message from a node's agent to a manager.
+ *
+ * <p>A node opens a session with {@link Register}, keeps it alive with {@link Heartbeat}, sends
+ * task statuses in a {@link Report}, and closes the session with {@link Goodbye}. The answers are
+ * defined in {@link ToNode}. Nodes of older versions omit newer fields, which then arrive as null
+ * or as empty lists.
+ */
 public sealed interface ToManager {
 
   /**
-   * Opens a session; an earlier one of the same node ends.
+   * Requests a new session, which replaces any earlier session of the same node.
    *
-   * @param node who asks
-   * @param description what the node says of itself
-   * @param address address under which its tasks and published ports are reached
-   * @param inventory what it runs now; null from nodes that do not tell
-   * @param remembered of a manager, totals of usage that an earlier leader may not have stored
-   * @param clock the node's wall clock; null from older nodes
+   * @param node the id of the registering node
+   * @param description the node's platform, resources and other properties
+   * @param address the address at which the node's tasks and published ports are reached
+   * @param inventory the tasks that the node currently has, or null if the node does not report
+   *     them
+   * @param remembered the usage totals that a manager's node has kept, because an earlier leader
+   *     may not have stored them
+   * @param clock the node's wall-clock time, or null from nodes of older versions
    */
   record Register(
       NodeId node,
@@ -34,7 +43,7 @@ public sealed interface ToManager {
       remembered = remembered == null ? List.of() : List.copyOf(remembered);
     }
 
-    /** Of a node that does not tell its time. */
+    /** Creates a registration without the node's wall-clock time. */
     public Register(
         NodeId node,
         NodeDescription description,
@@ -44,22 +53,25 @@ public sealed interface ToManager {
       this(node, description, address, inventory, remembered, null);
     }
 
-    /** Of a node that remembers no usage. */
+    /** Creates a registration without usage totals or the node's wall-clock time. */
     public Register(
         NodeId node, NodeDescription description, String address, @Nullable Inventory inventory) {
       this(node, description, address, inventory, List.of());
     }
 
-    /** Of a node that does not tell what it runs. */
+    /**
+     * Creates a registration without an inventory of tasks, usage totals or the node's wall-clock
+     * time.
+     */
     public Register(NodeId node, NodeDescription description, String address) {
       this(node, description, address, null);
     }
   }
 
   /**
-   * What a node runs at one moment.
+   * The tasks that a node has when it registers.
    *
-   * @param tasks all that it has and that have not ended
+   * @param tasks the ids of all tasks on the node that have not ended
    */
   record Inventory(List<TaskId> tasks) {
     public Inventory {
@@ -68,12 +80,14 @@ public sealed interface ToManager {
   }
 
   /**
-   * The node cannot run tasks now and opens no session; the answer is a refusal.
+   * Reports that the node currently cannot run tasks, without opening a session. The manager
+   * answers with {@link ToNode.Refused}.
    *
-   * @param node who says so
-   * @param why what keeps it, such as an engine that does not answer
-   * @param ended the tasks that it has ended because it shuts down
-   * @param usage their final figures
+   * @param node the id of the reporting node
+   * @param why the reason, such as an engine that does not answer
+   * @param ended the final statuses of the tasks that the node has stopped because it is shutting
+   *     down
+   * @param usage the final usage of those tasks
    */
   record Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage)
       implements ToManager {
@@ -82,25 +96,25 @@ public sealed interface ToManager {
       usage = usage == null ? List.of() : List.copyOf(usage);
     }
 
-    /** Without usage. */
+    /** Creates the message without usage samples. */
     public Unfit(NodeId node, String why, List<TaskReport> ended) {
       this(node, why, ended, List.of());
     }
 
-    /** Of a node that has ended no task. */
+    /** Creates the message for a node that has no stopped tasks to report. */
     public Unfit(NodeId node, String why) {
       this(node, why, List.of());
     }
   }
 
   /**
-   * The node is alive.
+   * Keeps a node's session alive. The leader's answer renews the node's lease.
    *
-   * @param sent the node's monotonic clock, which means nothing elsewhere and which the answer
-   *     repeats; null from older nodes in a swarm without a failover time
-   * @param closing whether the node is ending its tasks, and takes no more
-   * @param clock as in {@link Register}
-   * @param deleted the orders to delete data that it has carried out
+   * @param sent the send time on the node's monotonic clock, which the answer echoes and which has
+   *     no meaning on other nodes. It is null from older nodes in a swarm without a failover time
+   * @param closing whether the node is shutting down and accepts no new tasks
+   * @param clock the node's wall-clock time, or null from nodes of older versions
+   * @param deleted the volume deletion orders that the node has carried out
    */
   record Heartbeat(
       long session,
@@ -113,28 +127,29 @@ public sealed interface ToManager {
       deleted = deleted == null ? List.of() : List.copyOf(deleted);
     }
 
-    /** Of a node that has deleted nothing. */
+    /** Creates a heartbeat that confirms no volume deletions. */
     public Heartbeat(
         long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock) {
       this(session, sent, closing, clock, List.of());
     }
 
-    /** Of a node that does not tell its time. */
+    /** Creates a heartbeat without the node's wall-clock time or volume deletions. */
     public Heartbeat(long session, @Nullable Instant sent, boolean closing) {
       this(session, sent, closing, null);
     }
 
-    /** In a swarm without leases. */
+    /** Creates a heartbeat without timestamps, for a swarm that does not use leases. */
     public Heartbeat(long session) {
       this(session, null, false);
     }
   }
 
   /**
-   * How far tasks have come, and how the node has changed; repeated until it is heard.
+   * Reports changed task statuses and changes to the node's description. The node repeats the
+   * report until it receives {@link ToNode.ReportHeard}.
    *
-   * @param description what the node says of itself now; null if that is as it was
-   * @param usage the final figures of tasks that have ended
+   * @param description the node's new description, or null if it is unchanged
+   * @param usage the final usage of tasks that have ended
    */
   record Report(
       long session,
@@ -147,7 +162,7 @@ public sealed interface ToManager {
       usage = usage == null ? List.of() : List.copyOf(usage);
     }
 
-    /** Without usage. */
+    /** Creates a report without usage samples. */
     public Report(
         long session,
         long sequence,
@@ -156,23 +171,26 @@ public sealed interface ToManager {
       this(session, sequence, tasks, description, List.of());
     }
 
-    /** Of tasks alone. */
+    /** Creates a report that contains only task statuses. */
     public Report(long session, long sequence, List<TaskReport> tasks) {
       this(session, sequence, tasks, null);
     }
   }
 
   /**
-   * The node ends the session gracefully.
+   * Closes the node's session gracefully.
    *
-   * @param why what keeps it from running tasks, such as an engine that does not answer; empty if
-   *     it leaves or looks for another manager
+   * @param why the reason why the node cannot run tasks, such as an engine that does not answer. It
+   *     is empty if the node is leaving or switching to another manager
    */
   record Goodbye(long session, String why) implements ToManager {}
 
-  /** Something about a stream that the manager has opened; see {@link ToNode.StreamPart}. */
+  /**
+   * Carries the node's message within a stream that the manager has opened with {@link
+   * ToNode.StreamPart}.
+   */
   record StreamPart(long session, long stream, FromTask part) implements ToManager {}
 
-  /** How far one task has come. */
+  /** The current status of one task. */
   record TaskReport(TaskId task, TaskStatus status) {}
 }

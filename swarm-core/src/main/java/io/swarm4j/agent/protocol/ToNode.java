@@ -6,18 +6,22 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a manager says to a node. */
+/**
+ * A message from a manager to a node's agent. The messages in the other direction are defined in
+ * {@link ToManager}.
+ */
 public sealed interface ToNode {
 
   /**
-   * The session is open; the complete set of assignments follows.
+   * Confirms that a session has been opened. The complete set of assignments follows this message.
    *
-   * @param session identity of the session, named in all that follows
-   * @param heartbeat time until the first heartbeat is due
-   * @param term the leader's term in the log; a node that has heard of a later one does not listen
-   * @param failover the swarm's setting, from which the lease follows; null if it has no leases
-   * @param unconfirmed how long ago a majority last confirmed the leader; the lease is that much
-   *     shorter
+   * @param session the id of the session, which all later messages carry
+   * @param heartbeat the time until the first heartbeat is due
+   * @param term the leader's term. A node that has already seen a later term rejects the session
+   * @param failover the swarm's failover time, from which the node derives its lease, or null if
+   *     the swarm has none
+   * @param unconfirmed how long ago a majority last confirmed the leader. The node shortens its
+   *     lease by this time
    */
   record Registered(
       long session,
@@ -26,30 +30,38 @@ public sealed interface ToNode {
       @Nullable Duration failover,
       @Nullable Duration unconfirmed)
       implements ToNode {
-    /** In a swarm without leases. */
+    /** Creates the confirmation for a swarm without a failover time. */
     public Registered(long session, Duration heartbeat, long term) {
       this(session, heartbeat, term, null, null);
     }
   }
 
-  /** The session is not, or no longer, valid; the node shall register anew after a while. */
+  /**
+   * Rejects a registration, or ends a session that is no longer valid. The node should register
+   * again after a delay.
+   */
   record Refused(String why) implements ToNode {
-    /** The node is no member: it was removed, and its tasks run elsewhere. */
+    /**
+     * The rejection of a node that is not a member of the swarm. The node was removed, and its
+     * tasks are run on other nodes.
+     */
     public static final Refused NO_MEMBER = new Refused("node not registered");
   }
 
   /**
-   * A heartbeat was heard.
+   * Acknowledges a heartbeat, which renews the node's lease.
    *
-   * @param next time until the next one is due
-   * @param assignments how many {@link Assignments} the manager has sent in this session before; a
-   *     node that has got fewer has missed something and must register anew
-   * @param failover as in {@link Registered}
-   * @param unconfirmed as in {@link Registered}
-   * @param sent what the heartbeat said of itself
-   * @param spread the time over which nodes shall spread their return if they lose this leader
-   * @param clock the swarm's time; null from older leaders
-   * @param deletions data that the node shall delete
+   * @param next the time until the next heartbeat is due
+   * @param assignments the number of {@link Assignments} messages that the manager has sent in this
+   *     session. A node that has received fewer has missed one and must register again
+   * @param failover the swarm's failover time, or null if the swarm has none
+   * @param unconfirmed how long ago a majority last confirmed the leader. The node shortens its
+   *     lease by this time
+   * @param sent the send time from the acknowledged heartbeat
+   * @param spread the period over which nodes should spread their reconnection if they lose this
+   *     leader
+   * @param clock the swarm's current time, or null from leaders of older versions
+   * @param deletions the orders to delete volumes that the node has not confirmed yet
    */
   record HeartbeatHeard(
       long session,
@@ -66,7 +78,7 @@ public sealed interface ToNode {
       deletions = deletions == null ? List.of() : List.copyOf(deletions);
     }
 
-    /** Without deletions. */
+    /** Creates an acknowledgement without volume deletion orders. */
     public HeartbeatHeard(
         long session,
         Duration next,
@@ -79,7 +91,7 @@ public sealed interface ToNode {
       this(session, next, assignments, failover, unconfirmed, sent, spread, clock, List.of());
     }
 
-    /** Of a leader that does not tell the time. */
+    /** Creates an acknowledgement without the swarm's time or volume deletion orders. */
     public HeartbeatHeard(
         long session,
         Duration next,
@@ -91,23 +103,29 @@ public sealed interface ToNode {
       this(session, next, assignments, failover, unconfirmed, sent, spread, null);
     }
 
-    /** In a swarm without leases. */
+    /**
+     * Creates an acknowledgement without lease information, for a swarm that has no failover time.
+     */
     public HeartbeatHeard(long session, Duration next, long assignments) {
       this(session, next, assignments, null, null, null, null);
     }
   }
 
-  /** A report is committed and need not be repeated. */
+  /**
+   * Confirms that the report with this sequence number has been committed, so the node can stop
+   * repeating it.
+   */
   record ReportHeard(long session, long sequence) implements ToNode {}
 
   /**
-   * What the node shall do.
+   * Sends a node its complete set of tasks, or a change to that set.
    *
-   * @param sequence numbers the messages of a session from 0; one that does not follow on the last
-   *     means that the node has missed something and must register anew
-   * @param complete whether this is the whole set, so that all else is to be removed
-   * @param updates tasks that are new or shall come to another state
-   * @param removals tasks to be removed with all their traces
+   * @param sequence the number of this message within the session, starting at 0. After a gap in
+   *     the numbers, the node must register again
+   * @param complete whether {@code updates} is the complete set, in which case the node removes all
+   *     other tasks
+   * @param updates the tasks that are new or whose assignment has changed
+   * @param removals the tasks that the node must remove together with their resources
    */
   record Assignments(
       long session,
@@ -118,9 +136,10 @@ public sealed interface ToNode {
       implements ToNode {}
 
   /**
-   * Something about a stream to one of the node's tasks.
+   * Carries the manager's message within a stream to one of the node's tasks.
    *
-   * @param stream number of the stream in this session; {@link ToTask.Open} begins it
+   * @param stream the number of the stream within this session. A stream begins with {@link
+   *     ToTask.Open}
    */
   record StreamPart(long session, long stream, ToTask part) implements ToNode {}
 }

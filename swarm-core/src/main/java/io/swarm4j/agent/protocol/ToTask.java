@@ -3,33 +3,40 @@ package io.swarm4j.agent.protocol;
 import io.swarm4j.agent.TerminalSize;
 
 /**
- * What a manager says in a stream; {@link Open} comes first.
+ * A message from a manager to a node within a task stream. Every stream begins with {@link Open}.
  *
- * <p>Both directions carry no more than the other side has granted. {@link Open} and {@link Credit}
- * grant output in bytes, with {@link FromTask#LINE_COST} on top for each log line. {@link
- * FromTask.InputCredit} grants input on top of the {@link #FIRST_INPUT_CREDIT} that every stream
- * begins with. The last message of a grant may exceed what is left of it.
+ * <p>Both directions use credit-based flow control. {@link Open} and {@link Credit} grant the node
+ * credit for output, in bytes, and each log line costs {@link FromTask#LINE_COST} in addition to
+ * its length. The manager starts with {@link #FIRST_INPUT_CREDIT} for input, and {@link
+ * FromTask.InputCredit} grants more. A sender that has any credit left may exceed it with its last
+ * message.
  */
 public sealed interface ToTask {
 
-  /** Bytes of input that may be sent before the first {@link FromTask.InputCredit}. */
+  /**
+   * The number of input bytes that the manager may send before it receives the first {@link
+   * FromTask.InputCredit}.
+   */
   int FIRST_INPUT_CREDIT = 64 * 1024;
 
-  /** Begins a stream. */
+  /** Opens a stream for a request, and grants the node its initial credit for output. */
   record Open(TaskRequest request, long credit) implements ToTask {}
 
-  /** That much more output may be sent. */
+  /** Allows the node to send the given number of additional output bytes. */
   record Credit(long bytes) implements ToTask {}
 
-  /** Input. */
+  /** A chunk of input for the command, task or connection. */
   record Input(byte[] bytes) implements ToTask {}
 
-  /** There is no more input. */
+  /** Signals the end of the input. */
   record InputEnd() implements ToTask {}
 
-  /** The terminal's new size. */
+  /** Changes the size of the command's or task's terminal. */
   record Resize(TerminalSize size) implements ToTask {}
 
-  /** The client is gone: a reading ends, a command is killed, an attached task runs on. */
+  /**
+   * Cancels the stream because the client has gone away. A log reading stops and a command is
+   * killed, but an attached task keeps running.
+   */
   record Cancel() implements ToTask {}
 }

@@ -1,5 +1,11 @@
 /**
- * What nodes and managers say to each other; the same objects travel in memory and over the wire.
+ * The messages that agents and managers exchange. The same objects are passed in memory within a
+ * JVM and serialized between processes.
+ *
+ * <p>Start with {@link io.swarm4j.agent.protocol.ToManager} and {@link
+ * io.swarm4j.agent.protocol.ToNode}, which define a node's session. {@link
+ * io.swarm4j.agent.protocol.ToTask} and {@link io.swarm4j.agent.protocol.FromTask} define the
+ * streams within a session.
  */
 @Internal
 @NullMarked
