@@ -421,7 +421,11 @@ final class GuestContainer implements Container {
     return answer;
   }
 
-  /** The container's names go their old way again before the network is taken from it. */
+  /**
+   * Disconnects the container from the task's network and ends the task. The redirection of the
+   * container's DNS queries is undone first, so that the container can still resolve names
+   * afterwards.
+   */
   private synchronized Answer disconnect() {
     try {
       Objects.requireNonNull(runtime.kernel()).leaving(task);
