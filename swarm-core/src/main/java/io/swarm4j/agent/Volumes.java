@@ -26,7 +26,7 @@ public interface Volumes {
         }
       };
 
-  /** Lists all volumes, ordered by name. */
+  /** Lists all volumes. The volumes of each runtime are ordered by name. */
   CompletionStage<List<Volume>> list();
 
   /**
