@@ -35,18 +35,36 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the page, its parts and its data. All addresses in it are relative, so that it works
- * behind any path prefix; it loads nothing from elsewhere, and changes nothing.
+ * Serves a read-only web page that shows the nodes, services and tasks of a swarm live.
  *
- * <p>It answers from the state that this manager knows, and so never waits for one that leads.
- * Thread-safe.
+ * <p>{@link io.swarm4j.engine.EngineApi} and {@link io.swarm4j.engine.MonitorApi} each create a
+ * dashboard and serve it under {@code /dashboard/}, so most applications only open a port:
+ *
+ * <pre>{@code
+ * EngineApi api =
+ *     EngineApi.of(swarm, "m1").openTcp(new InetSocketAddress("127.0.0.1", 2375)).start();
+ * // The page is at http://127.0.0.1:2375/dashboard/
+ * }</pre>
+ *
+ * <p>All URLs in the page are relative, so the page works behind any path prefix, and it loads
+ * nothing from other hosts. The dashboard does not authenticate requests. See {@code
+ * docs/live-page.md} in the manual.
+ *
+ * <p>Responses come from this manager's local copy of the state, so the page keeps working while
+ * the swarm has no leader. Only the resource usage requires a leader. History requests run on a
+ * dedicated thread, which {@link #close} stops. This class is thread-safe.
  */
 public final class Dashboard implements AutoCloseable {
   private final Swarm swarm;
   private final boolean output;
   private final HistoryReader history;
 
-  /** The dashboard of a swarm, for those who may see all of it. */
+  /**
+   * Creates a dashboard that shows everything, including the output of tasks and the full text of
+   * their errors. Use {@link #withoutOutput} for viewers who must not see secrets.
+   *
+   * @param swarm the swarm to show
+   */
   public Dashboard(Swarm swarm) {
     this(swarm, true);
   }
@@ -57,25 +75,45 @@ public final class Dashboard implements AutoCloseable {
     this.history = new HistoryReader(swarm);
   }
 
-  /** One that does not show what tasks write, which may be secret. */
+  /**
+   * Creates a dashboard that hides the output of tasks and health checks, which may contain
+   * secrets. Task errors are reduced to their known causes.
+   *
+   * @param swarm the swarm to show
+   * @return the new dashboard, which the caller must close
+   */
   public static Dashboard withoutOutput(Swarm swarm) {
     return new Dashboard(swarm, false);
   }
 
-  /** Leads from the root of a server to the page, behind whatever prefix a proxy has put. */
+  /**
+   * Returns a redirect from the root path of a server to {@code dashboard/}. The location is
+   * relative, so a path prefix that a reverse proxy has added is preserved.
+   *
+   * @return a response with status 307
+   */
   public static Response fromRoot() {
     return Response.empty(307).withHeader("Location", "dashboard/");
   }
 
-  /** Blocking version of {@link #answerAsync}. */
+  /**
+   * Handles an HTTP request and waits for the response. This is the blocking version of {@link
+   * #answerAsync}.
+   *
+   * @param request the request, with a path that is relative to the dashboard's root
+   * @return the response
+   */
   public Response answer(Request request) {
     return answerAsync(request).toCompletableFuture().join();
   }
 
   /**
-   * Answers a request.
+   * Handles an HTTP request for the page, one of its static files, or its data.
    *
-   * @param request its path is relative to the dashboard
+   * @param request the request, with a path that is relative to the dashboard's root
+   * @return a stage that completes with the response. The status is 405 for any method other than
+   *     {@code GET}, 404 for an unknown path or object, 400 for a malformed parameter, and 403 for
+   *     task output that this dashboard hides.
    */
   public CompletionStage<Response> answerAsync(Request request) {
     if (!request.method().equals("GET")) {
@@ -112,7 +150,10 @@ public final class Dashboard implements AutoCloseable {
     };
   }
 
-  /** A point in time from the query, not later than now. */
+  /**
+   * Parses a query parameter as an instant, and clamps the instant to the range from the epoch to
+   * now.
+   */
   private Instant time(Request request, String parameter) {
     String text = request.query().get(parameter, "");
     Instant now = swarm.time().now();
@@ -128,7 +169,8 @@ public final class Dashboard implements AutoCloseable {
 
   private Response present(Request request, List<String> path) {
     if (path.isEmpty()) {
-      // Relative links need the slash; the answer keeps whatever prefix a proxy has put in front.
+      // The page's relative links require a trailing slash. The redirect is relative too, so it
+      // preserves a path prefix that a reverse proxy has added.
       return request.isFolder() ? Parts.of("index.html") : fromRoot();
     } else if (path.size() == 1 && Parts.has(path.get(0))) {
       return Parts.of(path.get(0));
@@ -147,7 +189,7 @@ public final class Dashboard implements AutoCloseable {
     return page(404, "page not found");
   }
 
-  /** What stacks were deployed with in spite of a doubt. */
+  /** Returns the warnings that stack deployments of this process have produced, as a JSON array. */
   private Response warnings() {
     ArrayNode list = Json.array();
     swarm
@@ -196,7 +238,10 @@ public final class Dashboard implements AutoCloseable {
     return json;
   }
 
-  /** What is wanted of a service or node, what it is, and what the swarm does about it. */
+  /**
+   * Returns the status report of a service or node: its desired state, its current state, and what
+   * the swarm is doing about the difference.
+   */
   private Response account(String kind, String text) {
     View view = swarm.knownView();
     Account account = null;
@@ -216,7 +261,10 @@ public final class Dashboard implements AutoCloseable {
         : data(Json.object().set("account", StateJson.account(account)));
   }
 
-  /** An account, with the text of runtimes and tasks only where their output is shown too. */
+  /**
+   * Returns the status report of a service. If this dashboard hides task output, text that comes
+   * from runtimes or tasks is removed from the report.
+   */
   private Account shown(ServiceAccount account, View view) {
     if (output) {
       return account.inWords();
@@ -237,7 +285,8 @@ public final class Dashboard implements AutoCloseable {
     Task task = problem.task() == null ? null : view.task(problem.task());
     if (task != null
         && task.status().reason() instanceof Reason.AwaitingHealth waiting
-        && task.status().err().isEmpty()) { // without what its check has printed
+        // Omit the output of the health check, which may contain secrets.
+        && task.status().err().isEmpty()) {
       return new Problem(task.id(), problem.name(), problem.state(), waiting, waiting.detail());
     } else if (task == null || !Disclosure.hasRuntimeText(task.status())) {
       return problem;
@@ -259,6 +308,7 @@ public final class Dashboard implements AutoCloseable {
     return text.getBytes(UTF_8);
   }
 
+  /** Stops the thread that reads the history. This method does not close the swarm. */
   @Override
   public void close() {
     history.close();

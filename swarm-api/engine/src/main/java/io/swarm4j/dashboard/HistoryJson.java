@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the page shows of the history. */
+/** Selects the history entries that the dashboard shows, and converts them to JSON. */
 final class HistoryJson {
   private static final int MAX_SINGLE = 3;
 
-  /** Of a task, the steps on the way to these are told only where it is opened. */
+  /**
+   * The task states that appear in the swarm-wide event list. Transitions to other states appear
+   * only in the history of the individual task.
+   */
   private static final Set<String> ARRIVALS =
       Set.copyOf(
           EnumSet.of(
@@ -53,7 +56,11 @@ final class HistoryJson {
             : entry.id() instanceof NodeId ? "node" : "volume";
   }
 
-  /** Whether it belongs to what someone who looks at the whole swarm wants to know. */
+  /**
+   * Returns whether the entry belongs in the swarm-wide event list. A task's entry does if the task
+   * reached one of the {@link #ARRIVALS} states or lost its node. Other entries do if they pass
+   * {@link #isMark}.
+   */
   static boolean isNotable(HistoryEntry entry) {
     return entry.id() instanceof TaskId
         ? entry.changes().stream()
@@ -65,14 +72,21 @@ final class HistoryJson {
         : isMark(entry);
   }
 
-  /** Whether it stands out in the whole history. */
+  /**
+   * Returns whether the entry gets a marker on the dashboard's timeline. All service entries do,
+   * and so do node entries other than updates that list no changed field.
+   */
   static boolean isMark(HistoryEntry entry) {
     return entry.id() instanceof ServiceId
         || (entry.id() instanceof NodeId
             && (entry.kind() != HistoryEntry.Kind.CHANGED || !entry.changes().isEmpty()));
   }
 
-  /** The newest entries, the newest first; what one commit did to many tasks is one of them. */
+  /**
+   * Returns the newest entries of the swarm-wide event list as JSON, newest first. If one commit
+   * made the same change to more than {@link #MAX_SINGLE} tasks of a service, their entries are
+   * merged into one entry with a count.
+   */
   static List<ObjectNode> newest(List<HistoryEntry> entries, int most) {
     List<ObjectNode> list = new ArrayList<>();
     int next = entries.size() - 1;

@@ -21,24 +21,32 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Reads the history for the page. That of a large swarm takes a while, so this has a thread of its
- * own, and one request waits for the other. Thread-safe.
+ * Serves the dashboard's requests for the history of the swarm. Reading the history of a large
+ * swarm is slow, so the requests run one at a time on a dedicated thread. This class is
+ * thread-safe.
  */
 final class HistoryReader implements AutoCloseable {
   private static final int MAX_EVENTS = 150;
   private static final int MAX_MARKS = 300;
   private static final int MAX_OF_ONE = 500;
 
-  /** Nearly always enough for a list of events, and a small part of the history. */
+  /**
+   * The period that is searched first for events. It is a small part of the history, but nearly
+   * always has enough events to fill the list.
+   */
   private static final Duration RECENT = Duration.ofMinutes(10);
 
-  /** How far the clocks of managers that lead one after the other may be apart. */
+  /**
+   * The tolerated clock skew between successive leaders, which can put the timestamps of history
+   * entries out of order.
+   */
   private static final Duration DISORDER = Duration.ofMinutes(1);
 
   private final Swarm swarm;
   private final Loop loop;
 
-  // On the loop only: what was read up to a revision, the oldest mark and the newest event first.
+  // These fields cache the history up to the given revision, and are accessed only on the loop.
+  // Marks are ordered oldest first, and events newest first.
   private final ArrayDeque<HistoryEntry> marks = new ArrayDeque<>();
   private List<ObjectNode> events = List.of();
   private long revision;
@@ -53,7 +61,10 @@ final class HistoryReader implements AutoCloseable {
     return CompletableFuture.supplyAsync(work, loop);
   }
 
-  /** From when to when the history reaches, what stands out in it, and what happened last. */
+  /**
+   * Returns the time range that the history covers, the timeline markers, and the most recent
+   * events.
+   */
   CompletionStage<Response> overview() {
     return answer(
         () -> {
@@ -72,7 +83,10 @@ final class HistoryReader implements AutoCloseable {
         });
   }
 
-  /** Takes in what the history has got since the last time. */
+  /**
+   * Adds the history entries that were written since the last call to the cached markers and
+   * events.
+   */
   private void catchUp(History history) {
     List<HistoryEntry> news =
         history.during(reached.minus(DISORDER), Instant.MAX).stream()
@@ -93,7 +107,7 @@ final class HistoryReader implements AutoCloseable {
     events = newest;
   }
 
-  /** What happened last before a point in time. */
+  /** Returns the most recent events up to the given time, newest first. */
   CompletionStage<Response> events(Instant upTo) {
     return answer(
         () -> {
@@ -107,7 +121,7 @@ final class HistoryReader implements AutoCloseable {
         });
   }
 
-  /** What happened to a service, task or node, the oldest first. */
+  /** Returns the most recent history entries of a service, task or node, oldest first. */
   CompletionStage<Response> of(Id id) {
     return answer(
         () -> {
@@ -117,7 +131,10 @@ final class HistoryReader implements AutoCloseable {
         });
   }
 
-  /** The swarm as it was. */
+  /**
+   * Streams the state of the swarm at a past time, or responds with 404 if the history does not
+   * reach back that far.
+   */
   CompletionStage<Response> state(Instant at) {
     return answer(
         () -> {

@@ -10,8 +10,9 @@ import io.swarm4j.store.View;
 import java.util.function.Function;
 
 /**
- * A whole state as events: tasks behind the first one come as if they were new, so that a page
- * shows a large swarm while it comes.
+ * Encodes a snapshot of the swarm as a sequence of server-sent events. The first event has all
+ * nodes and services and the first batch of tasks. The remaining tasks follow as change events, so
+ * that the browser can render a large swarm while it is still loading.
  */
 final class LiveSnapshot extends StatePieces<byte[]> {
   private static final int TASKS_PER_EVENT = 100;

@@ -16,11 +16,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the swarm as a stream of server-sent events: all of it first, then what changes.
- * Nothing is made for a page that does not read: it resumes where it stopped, or starts again with
- * all of it if too much has happened since.
+ * Streams the state of the swarm to one browser as server-sent events: first a full snapshot, then
+ * the changes.
  *
- * <p>Thread-safe.
+ * <p>No events are generated while the browser is not reading. When the browser catches up, the
+ * stream resumes at the last revision sent, or starts again with a snapshot if the changes since
+ * that revision are no longer available. This class is thread-safe.
  */
 final class LiveState implements ChangeFeed.Listener {
   private final Swarm swarm;
@@ -48,7 +49,8 @@ final class LiveState implements ChangeFeed.Listener {
   }
 
   private void sendAll() {
-    View view = swarm.knownView(); // what is newer follows
+    // Later changes are sent by the watch, which starts at this view's revision.
+    View view = swarm.knownView();
     sendRest(view.revision(), new LiveSnapshot(view, output));
   }
 
@@ -95,7 +97,8 @@ final class LiveState implements ChangeFeed.Listener {
     for (Change change : changes) {
       add(list, change, commit.after());
       if (change.latest() instanceof Task next && next.takeover() != null) {
-        // the task before it says where it moves, or why it cannot
+        // Resend the task that is being replaced, because its JSON shows where the slot is moving,
+        // or why the slot cannot move.
         commit.after().tasksIn(next.serviceId(), next.slot()).stream()
             .filter(task -> task.isDesiredAlive() && !task.id().equals(next.id()))
             .forEach(task -> add(list, new Change(null, task), commit.after()));

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The output of a task as server-sent events: its last lines, then what it writes. */
+/**
+ * Streams the output of a task as server-sent events: first the most recent lines, then new lines
+ * as the task writes them.
+ */
 final class LogEvents implements LogReceiver {
   private static final int LAST_LINES = 200;
 

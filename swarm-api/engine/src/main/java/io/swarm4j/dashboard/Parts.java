@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;
 
-/** The files that the page consists of. */
+/** Serves the dashboard's static files (HTML, CSS, JavaScript and the icon) from the class path. */
 final class Parts {
   private static final Set<String> NAMES =
       Set.of(

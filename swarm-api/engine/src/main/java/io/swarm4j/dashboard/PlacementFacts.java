@@ -15,14 +15,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Which rules decide where a task goes and, while it waits for a node, what is in the way. */
+/**
+ * Describes the placement of a task for the dashboard: its placement rules and, if no node is
+ * suitable, why nodes were rejected and what would help.
+ */
 final class PlacementFacts {
   private static final int MAX_NODES = 5;
   private static final String PREFIX = "swarm4j.placement.";
 
   private PlacementFacts() {}
 
-  /** Texts by their titles; empty for a task that may run anywhere, and does. */
+  /**
+   * Returns a JSON object that maps titles to descriptions of the task's placement. The object is
+   * empty if the task has no placement rules and is not waiting for a node.
+   */
   static ObjectNode of(Explanation why, Task task, View view) {
     Map<String, String> facts = new LinkedHashMap<>();
     Placement placement = view.specOf(task).task().placement();

@@ -2,7 +2,10 @@ package io.swarm4j.dashboard;
 
 import io.swarm4j.store.View;
 
-/** A whole state as one JSON text. */
+/**
+ * Serializes a snapshot of the swarm as a single JSON document, which is produced in pieces to
+ * limit memory use.
+ */
 final class Snapshot extends StatePieces<String> {
   private static final int TASKS_PER_PIECE = 200;
 

@@ -27,16 +27,16 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the page shows of nodes, services and tasks. */
+/** Converts nodes, services and tasks to the JSON that the dashboard's scripts read. */
 final class StateJson {
   private StateJson() {}
 
-  /** JSON in one line, as an event needs it. */
+  /** Serializes JSON on a single line, as the data field of a server-sent event requires. */
   static String line(JsonNode json) {
     return new String(Json.bytes(json), UTF_8).strip();
   }
 
-  /** A server-sent event. */
+  /** Encodes a server-sent event with the given name and data. */
   static byte[] event(String name, JsonNode data) {
     return ("event: " + name + "\ndata: " + line(data) + "\n\n").getBytes(UTF_8);
   }
@@ -52,7 +52,10 @@ final class StateJson {
     return node;
   }
 
-  /** One change: the object as it is now, or only its kind and id if it is gone. */
+  /**
+   * Converts a change to JSON with the object's kind, its id and its new value, which is null for a
+   * removed object. Returns null if the object is not a node, service or task.
+   */
   static @Nullable JsonNode change(Change change, View view, boolean output) {
     StoreObject object = change.latest();
     boolean gone =
@@ -146,9 +149,10 @@ final class StateJson {
   }
 
   /**
-   * A task with its state and its error.
+   * Converts a task to JSON, including its state and its error.
    *
-   * @param output whether the reader may see what tasks write, and so the text of errors
+   * @param output whether the viewer may see task output. If false, the error is reduced to its
+   *     known causes, because the error may quote the output.
    */
   static ObjectNode task(Task task, View view, boolean output) {
     TaskStatus shown =
@@ -178,7 +182,7 @@ final class StateJson {
     return json;
   }
 
-  /** What there is to say of a task, service or node. */
+  /** Converts the status report of a task, service or node to JSON. */
   static ObjectNode account(Account account) {
     ObjectNode json =
         Json.object()
@@ -190,7 +194,7 @@ final class StateJson {
     return json;
   }
 
-  /** Where a task is. */
+  /** Converts the current state, desired state and status message of a task to JSON. */
   private static ObjectNode step(Task task) {
     Reason reason = task.status().reason();
     return Json.object()
@@ -201,7 +205,10 @@ final class StateJson {
         .put("reason", reason == null || reason instanceof Reason.InProgress ? "" : words(reason));
   }
 
-  /** The name of a reason in words: {@code NoSuitableNode} becomes {@code no suitable node}. */
+  /**
+   * Converts the class name of a reason to lower-case words. For example, {@code NoSuitableNode}
+   * becomes {@code no suitable node}.
+   */
   private static String words(Reason reason) {
     return reason
         .getClass()

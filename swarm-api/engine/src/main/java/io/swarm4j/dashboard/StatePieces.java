@@ -6,8 +6,9 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * A whole state in pieces that are made when they are asked for: the first one has all but most of
- * the tasks, and these follow. Not thread-safe.
+ * An iterator that serializes a snapshot of the swarm lazily, piece by piece. The first piece has
+ * all nodes and services and the first batch of tasks. Each later piece has another batch of tasks.
+ * This class is not thread-safe.
  */
 abstract class StatePieces<T> implements Iterator<T> {
   final View view;
@@ -34,6 +35,6 @@ abstract class StatePieces<T> implements Iterator<T> {
     return piece(first);
   }
 
-  /** Makes a piece with some of the tasks that are left. */
+  /** Creates the next piece, which consumes a batch of the remaining {@link #tasks}. */
   abstract T piece(boolean first);
 }

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The usage of a task or service for the page. Unlike all else on it, this needs a leader. */
+/**
+ * Serves the resource usage of a task or service to the dashboard. Unlike the dashboard's other
+ * data, the usage is available only while the swarm has a leader.
+ */
 final class UsageJson {
   private UsageJson() {}
 

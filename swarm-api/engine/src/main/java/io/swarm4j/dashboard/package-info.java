@@ -1,4 +1,8 @@
-/** A web page that shows the swarm, live and read-only. */
+/**
+ * Provides a read-only web page that shows the nodes, services and tasks of a swarm live.
+ *
+ * <p>Start with {@link io.swarm4j.dashboard.Dashboard}.
+ */
 @Experimental
 @NullMarked
 package io.swarm4j.dashboard;

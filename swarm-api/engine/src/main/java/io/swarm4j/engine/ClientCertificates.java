@@ -33,12 +33,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues and revokes the certificates with which clients call {@link
- * EngineApi.Builder#tls(java.net.InetSocketAddress)}. They hold at every manager, and never as the
- * certificate of a node. The swarm stores their fingerprints, not their keys.
+ * Issues and revokes TLS client certificates for the Engine API. Each certificate identifies a
+ * {@link Caller} on the ports opened with {@link
+ * EngineApi.Builder#tls(java.net.InetSocketAddress)}.
  *
- * <p>A scope is given by its name or id; empty means the default scope. All methods block.
- * Thread-safe.
+ * <pre>{@code
+ * ClientCertificates certificates = ClientCertificates.of(swarm);
+ * certificates
+ *     .issue(new Caller("ann", "acme", ScopeRole.DEPLOY), Duration.ofDays(90))
+ *     .writeTo(Path.of("ann"));
+ * // DOCKER_HOST=tcp://manager:2376 DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=ann docker service ls
+ *
+ * certificates.revoke("acme", "ann");
+ * }</pre>
+ *
+ * <p>A certificate is valid at every manager. It is signed by a separate certificate authority, so
+ * it is never accepted as a node certificate. The swarm stores the fingerprint of each certificate,
+ * but not its private key.
+ *
+ * <p>Methods take a scope by name or id, and an empty string means the default scope. The methods
+ * that issue, list and revoke certificates block. This class is thread-safe. See {@code
+ * docs/callers.md} in the manual.
  */
 public final class ClientCertificates {
   private static final Duration MAX_DURATION = Duration.ofDays(3650);
@@ -51,19 +66,27 @@ public final class ClientCertificates {
   }
 
   /**
-   * Those of a swarm.
+   * Returns the API for the client certificates of a swarm.
    *
-   * @throws io.swarm4j.model.PermissionDeniedException if it is the {@code Swarm} of a tenant
+   * @param swarm the swarm, as its operator sees it
+   * @return the API for the certificates of all scopes
+   * @throws io.swarm4j.model.PermissionDeniedException if {@code swarm} is confined to a tenant's
+   *     scope
    */
   public static ClientCertificates of(Swarm swarm) {
     return new ClientCertificates(Access.host(swarm));
   }
 
   /**
-   * Makes a key and its certificate. Earlier certificates of the same name stay valid.
+   * Generates a private key and issues a client certificate for it. Earlier certificates with the
+   * same name remain valid. The first call in a swarm also creates the certificate authority for
+   * clients.
    *
-   * @param life from one second to 3650 days
+   * @param caller the name, scope and role that the certificate grants
+   * @param life how long the certificate is valid, from one second to 3650 days
+   * @return the certificate and its private key. The key cannot be retrieved again.
    * @throws NotFoundException if the caller's scope does not exist
+   * @throws io.swarm4j.model.InvalidSpecException if {@code life} is out of range
    */
   public Issued issue(Caller caller, Duration life) {
     Check.of("certificate")
@@ -100,7 +123,9 @@ public final class ClientCertificates {
         Certificates.pem(key.getPrivate()));
   }
 
-  /** The swarm gets one with its first certificate. */
+  /**
+   * Returns the swarm's certificate authority for clients, and creates the authority on first use.
+   */
   private ClientAuthority authority() {
     ClientAuthority known = host.view().cluster().clientAuthority();
     if (known != null) {
@@ -118,19 +143,29 @@ public final class ClientCertificates {
             }));
   }
 
-  /** The certificates of a scope that are not revoked, oldest first. Some may have expired. */
+  /**
+   * Returns the certificates of a scope that have not been revoked, oldest first. The list may
+   * include expired certificates.
+   *
+   * @param scope the name or id of the scope, or an empty string for the default scope
+   * @return the name, role, fingerprint and expiry time of each certificate
+   * @throws NotFoundException if the scope does not exist
+   */
   public List<ClientCertificate> list(String scope) {
     View view = host.view();
     return IssuedCertificates.of(view, scope(view, scope));
   }
 
   /**
-   * Revokes certificates. Every manager refuses their next request, and ends their open streams
-   * within about a second.
+   * Revokes the certificates of a scope that have the given name or fingerprint. Every manager
+   * rejects the next request with a revoked certificate, and closes its open streams within about a
+   * second.
    *
-   * @param which a name, for all certificates with it, or at least 12 digits of a fingerprint
-   * @return those that were revoked
-   * @throws NotFoundException if there is none
+   * @param scope the name or id of the scope, or an empty string for the default scope
+   * @param which a caller's name, which revokes all certificates with that name, or at least the
+   *     first 12 digits of a fingerprint
+   * @return the revoked certificates
+   * @throws NotFoundException if the scope does not exist, or no certificate matches
    */
   public List<ClientCertificate> revoke(String scope, String which) {
     return host.join(
@@ -166,19 +201,22 @@ public final class ClientCertificates {
   }
 
   /**
-   * What a client needs, each in PEM.
+   * A newly issued client certificate, with the other PEM-encoded credentials that a client needs
+   * to connect.
    *
-   * @param authority the certificate by which it recognizes the managers
-   * @param certificate its own
-   * @param key its private key, a secret
+   * @param authority the root certificate with which the client verifies the managers
+   * @param certificate the client's certificate
+   * @param key the client's private key, which must be kept secret
    */
   public record Issued(String authority, String certificate, String key) {
 
     /**
-     * Writes {@code ca.pem}, {@code cert.pem} and {@code key.pem}, which only this user can read,
-     * into a directory for {@code DOCKER_CERT_PATH}. Makes the directory if it is missing.
+     * Writes the credentials to {@code ca.pem}, {@code cert.pem} and {@code key.pem} in a
+     * directory, for use as {@code DOCKER_CERT_PATH}. Only the current user can read the files.
      *
-     * @throws ConflictException if it has one of these files
+     * @param directory the target directory, which is created if it does not exist
+     * @throws ConflictException if the directory already contains one of the three files
+     * @throws SwarmException if a file cannot be written
      */
     public void writeTo(Path directory) {
       List<Path> files =
@@ -199,12 +237,16 @@ public final class ClientCertificates {
       }
     }
 
-    /** The fingerprint of the certificate, as {@link ClientCertificates#list} shows it. */
+    /**
+     * Returns the fingerprint of the certificate, as {@link ClientCertificates#list} reports it.
+     *
+     * @return the fingerprint, which {@link ClientCertificates#revoke} accepts
+     */
     public String fingerprint() {
       return Certificates.fingerprint(Certificates.parse(certificate).get(0));
     }
 
-    /** Leaves the key out. */
+    /** Returns a description that contains the fingerprint but not the private key. */
     @Override
     public String toString() {
       return "certificate " + fingerprint();

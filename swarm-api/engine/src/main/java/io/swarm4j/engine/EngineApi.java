@@ -48,7 +48,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Docker Engine API of one node, for the stock {@code docker} CLI and other clients.
+ * Serves the Docker Engine API for one node of a swarm, so that the standard {@code docker} CLI and
+ * other Docker clients can manage the swarm.
  *
  * <pre>{@code
  * try (EngineApi api = EngineApi.of(swarm, "m1").unixSocket(Path.of("m1.sock")).start()) {
@@ -56,10 +57,18 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A client is an operator, who may do everything, unless its certificate or token makes it a
- * {@link Caller} with a scope and a role. No such caller reaches the node's container engine.
+ * <p>The server supports API versions 1.24 to 1.56. It also serves a live web page under {@code
+ * /dashboard/}, and {@code /healthz}, {@code /readyz} and {@code /metrics} for monitoring.
  *
- * <p>Versions 1.24 to 1.56 are served, and a web page under {@code /dashboard/}. Thread-safe.
+ * <p>By default, every client that can connect is an operator with full control of the swarm. A
+ * client certificate or bearer token can instead identify the client as a {@link Caller}, which has
+ * a scope and a role. Requests of such callers are never forwarded to the node's container engine.
+ *
+ * <p>An instance owns its listening sockets, its I/O and worker threads, and its watches on the
+ * swarm, and {@link #close} releases them. This class is thread-safe.
+ *
+ * <p>See {@code docs/docker-compatibility.md} in the manual for the supported requests, and {@code
+ * docs/callers.md} for authentication.
  */
 public final class EngineApi implements AutoCloseable {
   private final HttpServer server;
@@ -102,17 +111,38 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  /** The API of a node of an embedded swarm. */
+  /**
+   * Returns a builder for the Engine API of a node in an embedded swarm.
+   *
+   * @param swarm the embedded swarm
+   * @param node the host name of the node, such as {@code m1}
+   * @return a builder without any listening address
+   * @throws io.swarm4j.model.InvalidSpecException if {@code swarm} is confined to a tenant's scope
+   */
   public static Builder of(Swarm swarm, String node) {
     return new Builder(NodeSeat.embedded(swarm, node));
   }
 
-  /** The API of a node that is a process of its own. */
+  /**
+   * Returns a builder for the Engine API of a node that runs as its own process. The node does not
+   * have to be in a swarm yet, because clients can run {@code docker swarm init} or {@code docker
+   * swarm join} through the API.
+   *
+   * @param node the node
+   * @return a builder without any listening address
+   */
   public static Builder of(SwarmNode node) {
     return new Builder(NodeSeat.of(node));
   }
 
-  /** The API of any kind of node. */
+  /**
+   * Returns a builder for the Engine API of any kind of node.
+   *
+   * @param seat the adapter through which the API accesses the node
+   * @return a builder without any listening address
+   * @throws io.swarm4j.model.InvalidSpecException if the node's swarm is confined to a tenant's
+   *     scope
+   */
   public static Builder of(NodeSeat seat) {
     return new Builder(seat);
   }
@@ -146,10 +176,12 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /**
-   * Refuses a path that {@link Builder#unixSocket} could not listen on, for programs that have to
-   * do other things first. Changes nothing.
+   * Checks that {@link Builder#unixSocket} could listen on a path, without changing any file. An
+   * application can call this method to fail early, before it starts the node.
    *
-   * @throws io.swarm4j.model.UnavailableException with the reason, and what to do
+   * @param socket the path of the Unix socket
+   * @throws io.swarm4j.model.UnavailableException if the path is too long, its directory is missing
+   *     or not writable, a file other than a socket exists there, or another process listens there
    */
   public static void check(Path socket) {
     SocketFile.check(socket);
@@ -163,7 +195,13 @@ public final class EngineApi implements AutoCloseable {
         .withHeader("Server", Product.NAME + "/" + Product.VERSION + " (linux)");
   }
 
-  /** Where it listens, each in the form of {@code DOCKER_HOST}. */
+  /**
+   * Returns the addresses on which the server listens, in the format of {@code DOCKER_HOST}.
+   *
+   * @return addresses such as {@code unix:///run/m1.sock} or {@code tcp://127.0.0.1:2375}, in the
+   *     order in which they were added to the builder. If port 0 was requested, the address has the
+   *     actual port.
+   */
   public List<String> hosts() {
     return server.addresses().stream().map(EngineApi::host).toList();
   }
@@ -176,7 +214,10 @@ public final class EngineApi implements AutoCloseable {
     return "tcp://" + inet.getAddress().getHostAddress() + ":" + inet.getPort();
   }
 
-  /** Ends all connections and streams, and stops listening. Idempotent. */
+  /**
+   * Stops listening, closes all connections and streams, and deletes the socket files. The node and
+   * the swarm keep running. This method is idempotent.
+   */
   @Override
   public void close() {
     server.close();
@@ -193,7 +234,13 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  /** Says where an API listens and whom it serves. Not thread-safe. */
+  /**
+   * Configures the addresses on which an {@link EngineApi} listens, and how it authenticates
+   * clients.
+   *
+   * <p>A new builder has no address. Each call of {@link #unixSocket}, {@link #openTcp} or a {@code
+   * tls} method adds one. This class is not thread-safe.
+   */
   public static final class Builder {
     private final NodeSeat seat;
     private final List<Supplier<Listen>> listens = new ArrayList<>();
@@ -218,16 +265,33 @@ public final class EngineApi implements AutoCloseable {
       this.seat = seat;
     }
 
-    /** Listens on a unix socket, which only the user of this process may open. */
+    /**
+     * Adds a Unix socket that only the user who runs this process can open. A stale socket file of
+     * an earlier process is replaced. Clients of the socket need no credential.
+     *
+     * @param path the path of the socket file, at most 107 bytes long, in an existing directory
+     * @return this builder
+     */
     public Builder unixSocket(Path path) {
       listens.add(() -> new Listen.Unix(path));
       return this;
     }
 
     /**
-     * Listens on a TCP address with TLS.
+     * Adds a TCP address that uses TLS with your own certificates.
      *
-     * @throws SwarmException if the files can not be used
+     * <p>If {@link TlsOptions#clientAuthority} is set, clients need a certificate from that
+     * authority, or a token if {@link #tokens} is set. A client with such a certificate is an
+     * operator unless {@link #certificates} is set. If there is no client authority, and neither
+     * {@code tokens} nor {@code certificates} is set, <b>any client that can connect controls the
+     * swarm</b>.
+     *
+     * @param address the address to listen on, with port 0 for any free port
+     * @param tls the server's certificate and key, and optionally the authority for client
+     *     certificates
+     * @return this builder
+     * @throws SwarmException if a file cannot be read or parsed, or the key does not match the
+     *     certificate
      */
     public Builder tls(InetSocketAddress address, TlsOptions tls) {
       SslContext required = tls.context();
@@ -239,9 +303,16 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Listens on a TCP address with TLS, for clients with a certificate from {@link
-     * ClientCertificates}. Its own certificate names the machine's addresses and each {@link
-     * #hostName}. It serves while the node is a manager.
+     * Adds a TCP address that uses TLS with the swarm's own certificate authority for clients.
+     * Clients need a certificate from {@link ClientCertificates}, or a token if {@link #tokens} is
+     * set.
+     *
+     * <p>The server certificate is generated automatically. It contains {@code localhost}, the
+     * machine's addresses and each {@link #hostName}. Handshakes fail while the node is not a
+     * manager, and until the swarm has issued its first client certificate.
+     *
+     * @param address the address to listen on, with port 0 for any free port
+     * @return this builder
      */
     public Builder tls(InetSocketAddress address) {
       listens.add(
@@ -254,12 +325,21 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Accepts the header {@code Authorization: Bearer TOKEN}. From then on a request over TCP needs
-     * a token or a client certificate; if it has both, the token counts.
+     * Enables authentication with the header {@code Authorization: Bearer TOKEN}. By default, this
+     * header is ignored.
      *
-     * @param check says whom a token stands for; empty refuses it. Called on many threads, for each
-     *     request and every second for a token with open streams, which end if the answer changes.
-     *     It may block; if it throws or takes 10 s, the request is refused.
+     * <p>Once a check is set, every request over TCP needs a token or a client certificate. If a
+     * request has both, the token determines the caller.
+     *
+     * <p>The check is called concurrently on several threads, once for each request, and once a
+     * second for each token that has open streams. The streams are closed if the result changes.
+     * The check may block. If it throws an exception or takes more than 10 seconds, the request
+     * fails with status 503.
+     *
+     * @param check returns the caller that a token identifies, or an empty result to reject the
+     *     request with status 401
+     * @return this builder
+     * @throws NullPointerException if {@code check} is null
      */
     public Builder tokens(Function<String, Optional<Caller>> check) {
       tokens = Objects.requireNonNull(check, "check");
@@ -267,11 +347,16 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Gives scopes and roles to the certificates of {@link TlsOptions#clientAuthority}, whose
-     * holders are otherwise operators. From then on a request over TCP needs a client certificate
-     * or a token.
+     * Maps the client certificates of {@link TlsOptions#clientAuthority} to callers with a scope
+     * and a role. By default, every client with such a certificate is an operator.
      *
-     * @param check as for {@link #tokens}, with a certificate that the handshake has verified
+     * <p>Once a check is set, every request over TCP needs a client certificate or a token. The
+     * check is called under the same rules as the check of {@link #tokens}.
+     *
+     * @param check receives a certificate that the TLS handshake has verified, and returns its
+     *     caller, or an empty result to reject the request with status 401
+     * @return this builder
+     * @throws NullPointerException if {@code check} is null
      */
     public Builder certificates(Function<X509Certificate, Optional<Caller>> check) {
       certificates = Objects.requireNonNull(check, "check");
@@ -279,23 +364,41 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Listens on a TCP address in plain text: <b>any client that reaches it controls the swarm</b>,
-     * as far as secrets go, too, unless {@link #tokens} are required. Meant for loopback addresses.
+     * Adds a TCP address without encryption, which is intended for loopback addresses. Unless
+     * {@link #tokens} is set, <b>any client that can connect controls the swarm</b> and can obtain
+     * its secrets.
+     *
+     * @param address the address to listen on, with port 0 for any free port
+     * @return this builder
      */
     public Builder openTcp(InetSocketAddress address) {
       listens.add(() -> new Listen.Tcp(address, null));
       return this;
     }
 
-    /** One more host name under which clients reach it, beside addresses and localhost. */
+    /**
+     * Adds a host name under which clients may reach the server over TCP. To prevent DNS rebinding
+     * attacks, the server rejects requests for unknown host names with status 403. IP addresses and
+     * {@code localhost} are always allowed.
+     *
+     * <p>The name is also included in the server certificate that {@link #tls(InetSocketAddress)}
+     * generates.
+     *
+     * @param name the host name, without a port. Case is ignored.
+     * @return this builder
+     */
     public Builder hostName(String name) {
       names.add(name.toLowerCase(Locale.ROOT));
       return this;
     }
 
     /**
-     * Whether a node that is not a manager refuses what only managers do, as Docker does; else it
-     * has a manager do it. False by default.
+     * Sets whether a worker rejects the requests that Docker allows only on managers. The default
+     * is false, so a worker of an embedded swarm has a manager carry them out. A worker that runs
+     * as its own process always rejects them, because it has no access to the swarm's state.
+     *
+     * @param enabled true to reject these requests, as Docker does
+     * @return this builder
      */
     public Builder strict(boolean enabled) {
       strict = enabled;
@@ -303,31 +406,49 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * The container engine of this node: it answers what is not the swarm's, so that one socket
-     * serves everything. Without one, what a client asks of containers is answered for those of
-     * tasks only.
+     * Sets the node's container engine, to which requests that do not concern the swarm are
+     * forwarded. One socket then serves both swarm commands and commands such as {@code docker
+     * run}. By default there is no engine, and container requests work only for the containers of
+     * tasks.
+     *
+     * @param address the address of the container engine, such as {@link EngineAddress#LOCAL}
+     * @return this builder
      */
     public Builder engine(EngineAddress address) {
       engine = address;
       return this;
     }
 
-    /** Writes what {@code /metrics} answers, in the text format of Prometheus. */
+    /**
+     * Sets the source of the {@code /metrics} response. By default, {@code /metrics} responds with
+     * status 404.
+     *
+     * @param text returns the metrics in the Prometheus text format, and is called for each request
+     * @return this builder
+     */
     public Builder metrics(Supplier<String> text) {
       metrics = text;
       return this;
     }
 
-    /** What a client may ask of it. */
+    /**
+     * Sets the limits on request sizes, timeouts and connections. The default is {@link
+     * HttpLimits#DEFAULT}.
+     *
+     * @param newLimits the limits, which apply to all addresses
+     * @return this builder
+     */
     public Builder limits(HttpLimits newLimits) {
       limits = newLimits;
       return this;
     }
 
     /**
-     * Starts to listen.
+     * Starts the server on all configured addresses.
      *
-     * @throws io.swarm4j.model.UnavailableException if an address is taken
+     * @return the running server, which the caller must close
+     * @throws io.swarm4j.model.UnavailableException if an address is in use or cannot be bound
+     * @throws SwarmException if a required library, such as Netty, is missing or too old
      */
     public EngineApi start() {
       try {

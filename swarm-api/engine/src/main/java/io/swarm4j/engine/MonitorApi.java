@@ -24,9 +24,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port for those who may watch a swarm, but not change it: {@code /metrics}, {@code /healthz},
- * {@code /readyz}, and the page under {@code /dashboard/}. Nothing there shows variables, secrets
- * or output of tasks. Thread-safe.
+ * Serves a read-only monitoring port for one node, with {@code /metrics}, {@code /healthz}, {@code
+ * /readyz} and the live web page under {@code /dashboard/}. No response contains environment
+ * variables, secrets or the output of tasks.
+ *
+ * <pre>{@code
+ * MonitorApi monitor =
+ *     MonitorApi.start(NodeSeat.of(node), new InetSocketAddress("127.0.0.1", 9323), null, null);
+ * // curl http://127.0.0.1:9323/readyz
+ * }</pre>
+ *
+ * <p>This class is thread-safe. See {@code docs/metrics.md} in the manual.
  */
 public final class MonitorApi implements AutoCloseable {
   private final HttpServer server;
@@ -36,7 +44,7 @@ public final class MonitorApi implements AutoCloseable {
 
   private MonitorApi(NodeSeat seat, Listen.Tcp listen, @Nullable Supplier<String> metrics) {
     routes = new MonitorRoutes(seat, metrics);
-    // With TLS, the certificate says under which names this is reached.
+    // With TLS, the server certificate already restricts the host names that clients can use.
     originGuard = listen.tls() == null ? new OriginGuard(Set.of(seat.hostname())) : null;
     dashboard = new PerSwarm<>(seat, swarm -> Dashboard.withoutOutput(Access.allScopes(swarm)));
     server =
@@ -50,13 +58,18 @@ public final class MonitorApi implements AutoCloseable {
   }
 
   /**
-   * Starts to listen.
+   * Starts the monitoring server.
    *
-   * @param tls whom it lets in; null for everybody who reaches a loopback address
-   * @param metrics writes them in the text format of Prometheus; null for none
-   * @throws io.swarm4j.model.InvalidSpecException if others than this machine could reach it and
+   * @param seat the node to monitor
+   * @param address the address to listen on, with port 0 for any free port
+   * @param tls the TLS settings, or null for plain text. An address other than loopback requires
+   *     TLS with a {@link TlsOptions#clientAuthority}.
+   * @param metrics returns the metrics in the Prometheus text format, or null to serve no metrics
+   * @return the running server, which the caller must close
+   * @throws io.swarm4j.model.InvalidSpecException if the address is not a loopback address and
    *     clients need no certificate
-   * @throws io.swarm4j.model.UnavailableException if the address is taken
+   * @throws io.swarm4j.model.UnavailableException if the address is in use or cannot be bound
+   * @throws io.swarm4j.model.SwarmException if the TLS files cannot be used
    */
   public static MonitorApi start(
       NodeSeat seat,
@@ -67,9 +80,15 @@ public final class MonitorApi implements AutoCloseable {
   }
 
   /**
-   * Refuses what {@link #start} would refuse, for programs that have to do other things first.
+   * Validates the arguments of {@link #start} without opening the port. An application can call
+   * this method to fail early, before it starts the node. An address that is already in use is not
+   * detected.
    *
-   * @throws io.swarm4j.model.SwarmException as {@link #start}, but for an address that is taken
+   * @param address the address to listen on
+   * @param tls the TLS settings, or null for plain text
+   * @throws io.swarm4j.model.InvalidSpecException if the address is not a loopback address and
+   *     clients need no certificate
+   * @throws io.swarm4j.model.SwarmException if the TLS files cannot be used
    */
   public static void check(InetSocketAddress address, @Nullable TlsOptions tls) {
     checked(address, tls);
@@ -113,12 +132,15 @@ public final class MonitorApi implements AutoCloseable {
     }
   }
 
-  /** Where it listens. */
+  /**
+   * Returns the address on which the server listens. If port 0 was requested, the address has the
+   * actual port.
+   */
   public InetSocketAddress address() {
     return (InetSocketAddress) server.addresses().get(0);
   }
 
-  /** Ends all connections, and stops listening. Idempotent. */
+  /** Stops listening and closes all connections. This method is idempotent. */
   @Override
   public void close() {
     server.close();

@@ -23,78 +23,107 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The node that an endpoint speaks for, and its place in a swarm. Thread-safe. */
+/**
+ * The adapter through which {@link EngineApi} and {@link MonitorApi} access a node and its swarm
+ * membership. It hides whether the node is part of an embedded swarm or runs as its own process.
+ *
+ * <pre>{@code
+ * NodeSeat embedded = NodeSeat.embedded(swarm, "m1");
+ * NodeSeat standalone = NodeSeat.of(swarmNode);
+ * }</pre>
+ *
+ * <p>Implementations must be thread-safe.
+ */
 public interface NodeSeat {
 
-  /** Name of the node's host. */
+  /** Returns the node's host name. */
   String hostname();
 
-  /** Source of the node's time and threads. */
+  /** Returns the node's source of clocks and threads. */
   Time time();
 
-  /** How the node stands to a swarm. */
+  /** Returns the node's membership state, such as whether it is part of a swarm. */
   Standing standing();
 
-  /** The swarm that it is a member of; null unless {@link Standing#ACTIVE}. */
+  /**
+   * Returns the swarm that the node is a member of. Returns null if the node is not {@link
+   * Standing#ACTIVE}, or is a worker without access to the swarm's state.
+   */
   @Nullable Swarm swarm();
 
   /**
-   * The swarm as far as the node knows it by itself: on a worker that has no way to the whole, its
-   * own tasks. Null if it is in none, or locked.
+   * Returns the part of the swarm that the node knows locally, or null if the node is locked or not
+   * in a swarm. A worker without access to the swarm's state knows only its own tasks. The default
+   * implementation returns {@link #swarm}.
    */
   default @Nullable Swarm local() {
     return swarm();
   }
 
-  /** Whether it is a manager that knows of no leader, and therefore goes by {@link #local}. */
+  /**
+   * Returns whether the node is a manager that currently knows of no leader, and therefore answers
+   * from {@link #local}. The default implementation returns false.
+   */
   default boolean isLeaderless() {
     return false;
   }
 
-  /** Addresses at which the node finds managers, as far as they are known without the whole. */
+  /**
+   * Returns the manager addresses that the node knows without access to the swarm's state. The
+   * default implementation returns an empty list.
+   */
   default List<String> managers() {
     return List.of();
   }
 
-  /** Its own record in that swarm; null if there is none. */
+  /** Returns this node's record in the swarm's state, or null if there is none. */
   @Nullable Node self();
 
-  /** The node's id in its swarm; empty if it is in none. */
+  /** Returns the node's id, or an empty string if the node is not in a swarm. */
   default String nodeId() {
     Node present = self();
     return present == null ? "" : present.id().toString();
   }
 
-  /** What keeps the node from doing its part in a swarm; empty if nothing does. */
+  /**
+   * Returns the problems that prevent the node from working in its swarm, such as a missing leader.
+   * {@code /readyz} succeeds only if the list is empty, as it is by default.
+   */
   default List<String> troubles() {
     return List.of();
   }
 
   /**
-   * Writes this manager's copy of the swarm's state to a file of its machine, encrypted.
+   * Writes an encrypted backup of this manager's copy of the swarm's state. The default
+   * implementation, which embedded swarms use, always throws.
    *
-   * @return the key that a restore asks for
-   * @throws io.swarm4j.model.SwarmException if it is no manager, or the file cannot be written
+   * @param file the file to write, on the node's machine
+   * @return the key that is required to restore the backup
+   * @throws io.swarm4j.model.SwarmException if the node is not a manager, does not support backups,
+   *     or cannot write the file
    */
   default String backup(Path file) {
     throw new ApiException(
         501, "an embedded swarm keeps its state in the data directory of its program: copy that");
   }
 
-  /** Why the node can continue only after a restart; empty if it can. */
+  /**
+   * Returns the reason why the node must be restarted, such as a full disk. {@code /healthz}
+   * succeeds only if the reason is empty, as it is by default.
+   */
   default String failure() {
     return "";
   }
 
-  /** Whether it is a manager of its swarm. */
+  /** Returns whether the node is a manager of its swarm. */
   default boolean isManager() {
     Node present = self();
     return present != null && present.role() == Node.NodeRole.MANAGER;
   }
 
   /**
-   * The networks of its swarm that it knows by itself: all of them on a manager, on a worker those
-   * that its tasks are on, and the one of published ports.
+   * Returns the swarm networks that the node knows locally. A manager knows all networks. A worker
+   * knows the ingress network and the networks that its tasks are attached to.
    */
   default List<Network> networks() {
     Swarm joined = swarm();
@@ -118,10 +147,14 @@ public interface NodeSeat {
   }
 
   /**
-   * Has the swarm hold addresses for a container that the node's engine is about to run.
+   * Reserves addresses on the swarm's networks for a standalone container that the node's container
+   * engine is about to create. The default implementation reserves nothing.
    *
-   * @throws io.swarm4j.model.PermissionDeniedException if a network is for services alone
-   * @deprecated only for other parts of this library
+   * @param guest the container and the networks that it requests
+   * @return the placeholder service that holds the addresses, and the swarm networks among those
+   *     requested
+   * @throws io.swarm4j.model.PermissionDeniedException if a requested network is not attachable
+   * @deprecated This method is intended only for internal use by this library.
    */
   @Deprecated(since = "0.4.0")
   default Guests.Place attach(Guests.Guest guest) {
@@ -129,31 +162,46 @@ public interface NodeSeat {
   }
 
   /**
-   * Lets such a container be found by the name and the id that its engine has given it.
+   * Records the name and id that the container engine has assigned to a standalone container, so
+   * that the container can be found under them on the swarm's networks. The default implementation
+   * does nothing.
    *
-   * @deprecated only for other parts of this library
+   * @param identity the container's name and id, and the placeholder service that holds its
+   *     addresses
+   * @deprecated This method is intended only for internal use by this library.
    */
   @Deprecated(since = "0.4.0")
   default void identify(Guests.Identity identity) {}
 
-  /** Gives the addresses of a container back that is gone. */
+  /**
+   * Releases the addresses that were reserved for a standalone container that no longer exists. The
+   * default implementation does nothing.
+   *
+   * @param guest the id of the placeholder service that holds the addresses
+   */
   default void detach(ServiceId guest) {}
 
   /**
-   * Begins a swarm with this node as its first manager.
+   * Creates a swarm with this node as its first manager. The default implementation always throws,
+   * because an embedded node is already in a swarm.
    *
+   * @param options the node's addresses and initial availability
+   * @param settings the settings of the new swarm
    * @return the node's id
-   * @throws io.swarm4j.model.SwarmException if it is in one
+   * @throws io.swarm4j.model.SwarmException if the node is already in a swarm
    */
   default String init(EntryOptions options, ClusterSpec settings) {
     throw alreadyAMember();
   }
 
   /**
-   * Joins a swarm.
+   * Joins an existing swarm. The default implementation always throws, because an embedded node is
+   * already in a swarm.
    *
-   * @param managers addresses of managers, any of which will do
-   * @throws io.swarm4j.model.SwarmException if it is in one, or is not let in
+   * @param token the join token
+   * @param managers the addresses of one or more managers, any of which can admit the node
+   * @param options the node's addresses and initial availability
+   * @throws io.swarm4j.model.SwarmException if the node is already in a swarm, or is not admitted
    */
   default void join(String token, List<String> managers, EntryOptions options) {
     throw alreadyAMember();
@@ -167,68 +215,89 @@ public interface NodeSeat {
   }
 
   /**
-   * Leaves the swarm.
+   * Leaves the swarm. The default implementation, which embedded swarms use, always throws.
    *
-   * @param force also as a manager
-   * @throws io.swarm4j.model.SwarmException if it is in none, or may not leave
+   * @param force whether to leave even if the node is a manager
+   * @throws io.swarm4j.model.SwarmException if the node is not in a swarm, or is not allowed to
+   *     leave
    */
   default void leave(boolean force) {
     throw new ApiException(
         501, "a node of an embedded swarm cannot leave by itself; remove it from its program");
   }
 
-  /** The token that lets nodes of a role in; empty where nodes need none. */
+  /**
+   * Returns the join token for nodes of the given role. Returns an empty string if this node is not
+   * a manager, or if the swarm is embedded and therefore needs no tokens.
+   */
   default String joinToken(Node.NodeRole role) {
     return "";
   }
 
-  /** What managers that are started again ask for; empty while they ask for nothing. */
+  /**
+   * Returns the key that unlocks a manager after a restart, or an empty string if autolock is
+   * disabled.
+   */
   default String unlockKey() {
     return "";
   }
 
   /**
-   * Unlocks a locked manager.
+   * Unlocks a locked manager. The default implementation always throws, because an embedded manager
+   * is never locked.
    *
-   * @throws io.swarm4j.model.SwarmException if it is not locked, or the key is another one
+   * @param key the swarm's unlock key
+   * @throws io.swarm4j.model.SwarmException if the manager is not locked, or the key is wrong
    */
   default void unlock(String key) {
     throw new ApiException(409, "swarm is not locked");
   }
 
-  /** The settings of a swarm that it would begin, where a client says nothing. */
+  /**
+   * Returns the settings that {@code docker swarm init} uses for all values that the client omits.
+   * The default implementation returns {@link ClusterSpec#DEFAULT}.
+   */
   default ClusterSpec initialSettings() {
     return ClusterSpec.DEFAULT;
   }
 
   /**
-   * Replaces settings and secrets of the swarm: all of them, or nothing.
+   * Atomically replaces the swarm's settings and rotates the requested secrets.
    *
-   * @param version of the swarm's record, as the client has seen it
-   * @throws io.swarm4j.model.SwarmException if they can not hold, or the record is another one
+   * @param version the version of the cluster object that the client last read
+   * @param settings the new settings
+   * @param secrets which join tokens, unlock key and root certificate to rotate
+   * @throws io.swarm4j.model.SwarmException if the settings are invalid, a rotation is not
+   *     possible, or the cluster object has changed since {@code version}
    */
   void update(long version, ClusterSpec settings, NewSecrets secrets);
 
-  /** How a node stands to a swarm. */
+  /** The membership state of a node, which {@code docker info} shows as {@code LocalNodeState}. */
   enum Standing {
-    /** Not part of one. */
+    /** The node is not part of a swarm. */
     INACTIVE,
-    /** On its way into one. */
+    /** The node is joining a swarm. */
     PENDING,
-    /** Part of one. */
+    /** The node is part of a swarm. */
     ACTIVE,
-    /** Part of one whose state it can not read before it is given the unlock key. */
+    /**
+     * The node is part of a swarm, but cannot read the swarm's state until it receives the unlock
+     * key.
+     */
     LOCKED,
-    /** Part of one, and not able to take part. */
+    /** The node is part of a swarm, but an error prevents it from participating. */
     ERROR
   }
 
-  /** The seat of a node that is a process of its own. */
+  /** Returns the adapter for a node that runs as its own process. */
   static NodeSeat of(SwarmNode node) {
     return new NodeBackend(node);
   }
 
-  /** The seat of a node of an embedded swarm, which is always part of it. */
+  /**
+   * Returns the adapter for the node with the given host name in an embedded swarm. Such a node
+   * cannot join or leave a swarm through the Engine API.
+   */
   static NodeSeat embedded(Swarm swarm, String hostname) {
     return new EmbeddedBackend(swarm, hostname);
   }

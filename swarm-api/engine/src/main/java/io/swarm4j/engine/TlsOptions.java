@@ -22,12 +22,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * How an endpoint proves itself over TCP, and whom it lets in; PEM files.
+ * The PEM files that configure TLS for a TCP port of {@link EngineApi} or {@link MonitorApi}.
  *
- * @param certificate the server's certificate, then those that lead to its root
- * @param key its private key without a passphrase: PKCS #8, PKCS #1 or SEC 1
- * @param clientAuthority certificates that clients' certificates must descend from; null lets
- *     anybody in who reaches the port
+ * <pre>{@code
+ * TlsOptions tls = new TlsOptions(Path.of("server.pem"), Path.of("server.p8"), Path.of("ca.pem"));
+ * }</pre>
+ *
+ * <p>See {@code docs/live-page.md} in the manual.
+ *
+ * @param certificate the server's certificate, followed by any intermediate certificates
+ * @param key the server's private key in PKCS #8, PKCS #1 or SEC 1 format, without a passphrase
+ * @param clientAuthority the root certificates that client certificates must chain to. If null, the
+ *     handshake accepts any client that can reach the port.
  */
 public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthority) {
 
@@ -35,7 +41,12 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
     return context(ClientAuth.REQUIRE);
   }
 
-  /** Reads the files; {@code clients} holds if there is an authority for them. */
+  /**
+   * Reads the files and builds the server's TLS context.
+   *
+   * @param clients whether a client certificate is required or optional. This is ignored if there
+   *     is no {@link #clientAuthority}.
+   */
   SslContext context(ClientAuth clients) {
     List<X509Certificate> chain = read(certificate, Certificates::parse);
     PrivateKey own = read(key, PrivateKeys::parse);
@@ -62,7 +73,10 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
     }
   }
 
-  /** No refusal: a node has to run its tasks even if a renewal of this certificate was missed. */
+  /**
+   * Logs a warning if the certificate has expired or is not valid yet. This is not an error,
+   * because a node must run its tasks even if a certificate renewal was missed.
+   */
   private static void warnUnlessValid(Path file, X509Certificate certificate) {
     try {
       certificate.checkValidity();

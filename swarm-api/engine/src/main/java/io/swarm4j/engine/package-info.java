@@ -1,7 +1,10 @@
 /**
- * The Docker Engine API of a swarm's nodes, so that the stock docker CLI drives a swarm.
+ * Serves the Docker Engine API for the nodes of a swarm, so that the standard {@code docker} CLI
+ * and other Docker clients can manage the swarm.
  *
- * <p>Start with {@link io.swarm4j.engine.EngineApi}.
+ * <p>Start with {@link io.swarm4j.engine.EngineApi}. {@link io.swarm4j.engine.ClientCertificates}
+ * issues certificates to its clients, and {@link io.swarm4j.engine.MonitorApi} serves a read-only
+ * port for monitoring.
  */
 @NullMarked
 package io.swarm4j.engine;

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A stream to a client, in chunks of HTTP or as it is. */
+/** A {@link Sink} that writes to a Netty channel, either as HTTP chunks or as raw bytes. */
 final class ChannelSink implements Sink {
   private final Channel channel;
   private final boolean chunks;
@@ -23,10 +23,10 @@ final class ChannelSink implements Sink {
   private volatile boolean ended;
 
   /**
-   * A sink.
+   * Creates a sink for a client's channel.
    *
-   * @param chunks whether bytes are wrapped in HTTP chunks
-   * @param afterEnd called on the channel's thread when the stream has ended gracefully
+   * @param chunks whether to wrap the bytes in HTTP chunks
+   * @param afterEnd runs on the channel's event loop after the stream has ended gracefully
    */
   ChannelSink(Channel channel, boolean chunks, Runnable afterEnd) {
     this.channel = channel;
@@ -125,7 +125,10 @@ final class ChannelSink implements Sink {
             });
   }
 
-  /** On the channel's thread: nothing more can be written. */
+  /**
+   * Marks the stream as ended and runs all waiting callbacks. Must be called on the channel's event
+   * loop.
+   */
   void closed() {
     if (!ended) {
       ended = true;

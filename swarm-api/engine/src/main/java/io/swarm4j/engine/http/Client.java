@@ -12,14 +12,16 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Who sits at the other end of a connection. */
+/** Identifies the client at the other end of a connection. */
 final class Client {
   private static final int MAX_LENGTH = 100;
 
   private Client() {}
 
   /**
-   * The name in its certificate; without one, its user on this machine or, over TCP, its address.
+   * Returns the name under which the client's requests are recorded. This is the common name of the
+   * client certificate if there is one. Otherwise it is the operating system user for a Unix
+   * socket, or the IP address for TCP.
    */
   static String name(Channel channel) {
     X509Certificate certificate = certificate(channel);
@@ -33,7 +35,10 @@ final class Client {
     return plain.length() > MAX_LENGTH ? plain.substring(0, MAX_LENGTH) : plain;
   }
 
-  /** The certificate that it has shown; null if none. */
+  /**
+   * Returns the certificate that the client presented in the TLS handshake, or null if it presented
+   * none.
+   */
   static @Nullable X509Certificate certificate(Channel channel) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     try {

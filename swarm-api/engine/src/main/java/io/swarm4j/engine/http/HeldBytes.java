@@ -2,7 +2,7 @@ package io.swarm4j.engine.http;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much of requests that are not answered yet a server holds for all its clients. */
+/** A memory budget for the bodies of unanswered requests, shared by all connections of a server. */
 final class HeldBytes {
   private final AtomicLong free;
 
@@ -10,7 +10,10 @@ final class HeldBytes {
     this.free = new AtomicLong(most);
   }
 
-  /** Whether there is room for so many more bytes, which is taken then. */
+  /**
+   * Reserves the given number of bytes, and returns true. Returns false and reserves nothing if the
+   * budget would be exceeded.
+   */
   boolean take(long bytes) {
     if (free.addAndGet(-bytes) >= 0) {
       return true;
@@ -19,7 +22,7 @@ final class HeldBytes {
     return false;
   }
 
-  /** Gives room back. */
+  /** Returns previously reserved bytes to the budget. */
   void give(long bytes) {
     free.addAndGet(bytes);
   }

@@ -3,9 +3,10 @@ package io.swarm4j.engine.http;
 import io.swarm4j.model.Internal;
 
 /**
- * Does nothing.
+ * A former class preloader that has no effect and remains only for compatibility.
  *
- * @deprecated a node preloads nothing; use a class archive of the JDK for a faster start
+ * @deprecated Nodes no longer preload classes. Use a class data sharing archive of the JDK for a
+ *     faster start.
  */
 @Deprecated(since = "0.3.0")
 @Internal

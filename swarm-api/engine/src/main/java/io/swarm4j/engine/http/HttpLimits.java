@@ -4,14 +4,15 @@ import io.swarm4j.store.internal.HeapShare;
 import java.time.Duration;
 
 /**
- * What clients may ask of a server.
+ * The limits that an HTTP server enforces on its clients.
  *
- * @param headerBytes most bytes of request line and headers, each
- * @param bodyBytes most bytes of a request's body
- * @param requestTime longest time from a request's first byte to its last
- * @param idleTime longest time that a connection may wait for its next request
- * @param connections most connections at a time
- * @param heldBytes most bytes of large bodies, of all requests together that are not answered yet
+ * @param headerBytes the maximum size of the request line, and separately of all headers, in bytes
+ * @param bodyBytes the maximum size of a request body, in bytes
+ * @param requestTime the maximum time from the first byte of a request to the last
+ * @param idleTime the maximum time that a connection may stay idle between requests
+ * @param connections the maximum number of concurrent connections
+ * @param heldBytes the maximum total size of the bodies of all unanswered requests, in bytes.
+ *     Bodies of up to 16 KiB are not counted.
  */
 public record HttpLimits(
     int headerBytes,
@@ -21,7 +22,11 @@ public record HttpLimits(
     int connections,
     long heldBytes) {
 
-  /** 16 KiB, 4 MiB, 30 s, 10 min, 8192, and 32 MiB, or down to 8 MiB in a small heap. */
+  /**
+   * The default limits: 16 KiB of headers, a 4 MiB body, 30 seconds to send a request, 10 minutes
+   * of idle time and 8192 connections. The bodies of unanswered requests may take a sixteenth of
+   * the heap, but at least 8 MiB and at most 32 MiB.
+   */
   public static final HttpLimits DEFAULT =
       new HttpLimits(
           16 << 10,
@@ -31,7 +36,7 @@ public record HttpLimits(
           8192,
           HeapShare.of(16, 8 << 20, 32 << 20));
 
-  /** With room for eight of the largest bodies. */
+  /** Creates limits in which {@link #heldBytes} is eight times {@code bodyBytes}. */
   public HttpLimits(
       int headerBytes, int bodyBytes, Duration requestTime, Duration idleTime, int connections) {
     this(headerBytes, bodyBytes, requestTime, idleTime, connections, 8L * bodyBytes);

@@ -32,10 +32,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves HTTP/1.1 on one or more sockets, TCP or unix.
+ * A Netty-based HTTP/1.1 server that listens on one or more TCP or Unix sockets.
  *
- * <p>Requests are read in whole, within {@link HttpLimits}, and answered one after the other per
- * connection. Thread-safe.
+ * <p>The server owns its sockets, two I/O threads and four worker threads. An I/O thread reads each
+ * request completely, within the {@link HttpLimits}, and passes it to the handler on a worker
+ * thread. The requests of one connection are answered one at a time. Buffering whole requests keeps
+ * handlers simple but limits the body size, so requests that an {@link Outlet} selects are instead
+ * proxied to another server without buffering.
+ *
+ * <p>Each connection is bound to one worker thread, so a handler that blocks delays the other
+ * connections of that thread. This class is thread-safe.
  */
 public final class HttpServer implements AutoCloseable {
   private static final int IO_THREADS = 2;
@@ -71,13 +77,15 @@ public final class HttpServer implements AutoCloseable {
   /**
    * Starts a server.
    *
-   * @param name carried by its threads
-   * @param time source of its threads
-   * @param listens where it listens
-   * @param limits what a client may ask of it
-   * @param service answers requests; called on a worker thread, which it should not block for long
-   * @param outlet which requests go elsewhere instead
-   * @throws UnavailableException if a socket can not be opened; those before it are closed again
+   * @param name the prefix of the server's thread names
+   * @param time the source of the server's threads
+   * @param listens the sockets to listen on
+   * @param limits the limits on requests and connections
+   * @param service handles each request. It is called on a worker thread, and should not block for
+   *     long.
+   * @param outlet selects the requests that are proxied to another server
+   * @throws UnavailableException if a socket cannot be opened. Sockets that were already opened are
+   *     closed.
    */
   public static HttpServer start(
       String name,
@@ -98,7 +106,10 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  /** The addresses that it listens on, in the order in which they were asked for. */
+  /**
+   * Returns the addresses on which the server listens, in the order in which they were passed to
+   * {@link #start}.
+   */
   public List<SocketAddress> addresses() {
     return List.copyOf(addresses);
   }
@@ -169,7 +180,10 @@ public final class HttpServer implements AutoCloseable {
                 limits, held, service, workers.next(), outlet, channel instanceof UnixChannel));
   }
 
-  /** Ends all connections and frees all sockets. Idempotent, bounded in time. */
+  /**
+   * Closes all connections and sockets, stops the threads, and deletes the socket files. This
+   * method is idempotent and waits only for a bounded time.
+   */
   @Override
   public void close() {
     channels.close().awaitUninterruptibly(5, TimeUnit.SECONDS);

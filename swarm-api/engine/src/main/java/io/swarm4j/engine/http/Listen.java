@@ -5,17 +5,18 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where a server listens. */
+/** An address on which an {@link HttpServer} listens. */
 public sealed interface Listen {
 
-  /** On a unix socket that only the user who runs this program may open. */
+  /** A Unix socket that only the user who runs this process can open. */
   record Unix(Path path) implements Listen {}
 
   /**
-   * On a TCP address.
+   * A TCP address.
    *
-   * @param address the address; port 0 takes a free one
-   * @param tls encrypts and tells clients apart; null for plain text
+   * @param address the address to bind, with port 0 for any free port
+   * @param tls the TLS context that encrypts connections and verifies client certificates, or null
+   *     for plain text
    */
   record Tcp(InetSocketAddress address, @Nullable SslContext tls) implements Listen {}
 }

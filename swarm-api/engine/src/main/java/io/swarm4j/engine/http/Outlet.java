@@ -3,25 +3,30 @@ package io.swarm4j.engine.http;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which requests another server answers, over the client's own connection: with bodies of any
- * size, streams, and connections that are taken over. Called on the connection's thread, which it
- * may hold up only rarely, and briefly.
+ * Selects the requests that an {@link HttpServer} proxies to another server. The client's
+ * connection is relayed byte for byte, so bodies of any size, streams and hijacked connections all
+ * work.
+ *
+ * <p>The methods are called on the connection's I/O thread, so they may block only rarely and
+ * briefly.
  */
 @FunctionalInterface
 public interface Outlet {
 
-  /** Keeps all requests here. */
+  /** An outlet that proxies no requests. */
   Outlet NONE = head -> null;
 
   /**
-   * Who answers a request.
+   * Returns the server to which a request is proxied, or null to handle the request locally.
    *
-   * @param head the request without its body
-   * @return null to answer it here
+   * @param head the request, without its body
    */
   @Nullable Peer of(Request head);
 
-  /** The path and query that the other server is asked for, which may differ from the client's. */
+  /**
+   * Returns the path and query to send to the other server, given those of the client's request. By
+   * default they are unchanged.
+   */
   default String target(String asked) {
     return asked;
   }

@@ -18,15 +18,19 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another HTTP server.
+ * Another HTTP server to which requests can be sent or proxied, such as the node's container
+ * engine.
  *
- * @param address where it listens, on TCP or a unix socket
- * @param tls how to talk to it; null for plain text
+ * @param address the server's TCP or Unix socket address
+ * @param tls the client-side TLS context, or null for plain text
  */
 public record Peer(SocketAddress address, @Nullable SslContext tls) {
   private static final int CONNECT_MILLIS = 10_000;
 
-  /** Connects; what arrives is read only when asked for. */
+  /**
+   * Opens a connection with the given handlers. Auto-read is disabled, so the caller must request
+   * each read.
+   */
   ChannelFuture connect(EventLoopGroup loops, ChannelHandler... handlers) {
     boolean unix = address instanceof UnixDomainSocketAddress;
     return new Bootstrap()
@@ -47,7 +51,10 @@ public record Peer(SocketAddress address, @Nullable SslContext tls) {
         .connect(address);
   }
 
-  /** The peer must be the one that its certificate names. */
+  /**
+   * Creates the TLS handler for a connection. Over TCP, the handler also verifies that the server's
+   * certificate matches its host name.
+   */
   private SslHandler handler(Channel channel, SslContext context) {
     if (!(address instanceof InetSocketAddress inet)) {
       return context.newHandler(channel.alloc());

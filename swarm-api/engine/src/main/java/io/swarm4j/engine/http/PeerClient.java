@@ -32,7 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a peer, by a connection for each request. Thread-safe. */
+/**
+ * An HTTP client for one {@link Peer}, which opens a new connection for each request. This class is
+ * thread-safe.
+ */
 public final class PeerClient implements AutoCloseable {
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_LINE_LENGTH = 1 << 20;
@@ -41,24 +44,27 @@ public final class PeerClient implements AutoCloseable {
   private final Peer peer;
   private final EventLoopGroup loops;
 
-  /** A client whose thread carries a name. */
+  /** Creates a client with one I/O thread, whose name begins with {@code name}. */
   public PeerClient(String name, Time time, Peer peer) {
     this.peer = peer;
     this.loops = EventLoops.start(1, time.newThreads(name + "-peer"));
   }
 
   /**
-   * Sends a request and collects the answer, whatever its status is. Fails with {@link
-   * UnavailableException} if there is none.
+   * Sends a request and returns the complete response, whatever its status. The stage fails with
+   * {@link UnavailableException} if no response arrives.
    *
-   * @param target path and query
-   * @param body JSON; empty for none
+   * @param target the path and query
+   * @param body a JSON body, or an empty array for no body
    */
   public CompletionStage<Response.Whole> ask(String method, String target, byte[] body) {
     return ask(method, target, Map.of(), body);
   }
 
-  /** The same with further headers. */
+  /**
+   * Sends a request with additional headers and returns the complete response, whatever its status.
+   * The stage fails with {@link UnavailableException} if no response arrives.
+   */
   public CompletionStage<Response.Whole> ask(
       String method, String target, Map<String, String> headers, byte[] body) {
     CompletableFuture<Response.Whole> answer = new CompletableFuture<>();
@@ -76,19 +82,21 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * Sends a GET, and the lines of what is answered on to a client for as long as they come: each as
-   * a whole, so that others may write lines to it, too.
+   * Sends a GET request and forwards the lines of the streamed response to a sink. Each line is
+   * written in a single call, so other sources can write lines to the same sink.
    *
-   * @return completes when no more comes; fails if the answer is not 200, or breaks off
+   * @return a stage that completes when the response or the sink ends, and fails if the status is
+   *     not 200 or the connection breaks
    */
   public CompletionStage<@Nullable Void> stream(String target, Sink sink) {
     return stream(target, UnaryOperator.identity(), sink);
   }
 
   /**
-   * The same with lines that may be changed on their way.
+   * Sends a GET request and forwards the lines of the streamed response to a sink, transforming
+   * each line.
    *
-   * @param edit gives what is sent for a line
+   * @param edit returns the bytes to write for a received line
    */
   public CompletionStage<@Nullable Void> stream(
       String target, UnaryOperator<byte[]> edit, Sink sink) {
@@ -140,7 +148,7 @@ public final class PeerClient implements AutoCloseable {
                 });
   }
 
-  /** Takes one answer as a whole. */
+  /** Completes a future with the aggregated response to one request. */
   private static final class Collector extends SimpleChannelInboundHandler<FullHttpResponse> {
     private final Peer peer;
     private final CompletableFuture<Response.Whole> answer;
@@ -175,7 +183,10 @@ public final class PeerClient implements AutoCloseable {
     }
   }
 
-  /** Hands on the content of an answer whose status is 200. */
+  /**
+   * Passes the body of a response down the pipeline if the status is 200, and fails the request
+   * otherwise.
+   */
   private static final class GoodContent extends SimpleChannelInboundHandler<HttpObject> {
     private final Peer peer;
     private final CompletableFuture<@Nullable Void> done;
@@ -217,7 +228,7 @@ public final class PeerClient implements AutoCloseable {
     }
   }
 
-  /** Sends lines on as they come. */
+  /** Writes each received line to a sink, and pauses reading while the sink's client is behind. */
   private static final class Forwarder extends SimpleChannelInboundHandler<ByteBuf> {
     private final UnaryOperator<byte[]> edit;
     private final Sink sink;
@@ -234,7 +245,7 @@ public final class PeerClient implements AutoCloseable {
     public void channelActive(ChannelHandlerContext context) {
       sink.whenEnded(
           () -> {
-            done.complete(null); // the client has left
+            done.complete(null); // The client has disconnected.
             context.close();
           });
     }
@@ -255,7 +266,7 @@ public final class PeerClient implements AutoCloseable {
     }
   }
 
-  /** Ends all connections. Idempotent. */
+  /** Closes all connections and stops the I/O thread. This method is idempotent. */
   @Override
   public void close() {
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);

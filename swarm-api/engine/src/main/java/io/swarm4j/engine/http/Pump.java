@@ -16,15 +16,19 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves what one connection receives to another, no faster than that one takes it. Both are served
- * by the same thread.
+ * Copies the bytes that one channel receives to another channel. The next read starts only after
+ * the previous bytes were written, which provides backpressure. Both channels must use the same
+ * event loop.
  */
 final class Pump extends ChannelInboundHandlerAdapter {
   private final Queue<ByteBuf> early = new ArrayDeque<>();
   private @Nullable Channel target;
   private boolean inputEnded;
 
-  /** Begins to move bytes, with those that came before. */
+  /**
+   * Starts copying to the target channel, beginning with the bytes that arrived before the target
+   * was connected.
+   */
   void open(Channel source, Channel to) {
     target = to;
     while (!early.isEmpty()) {
@@ -42,7 +46,8 @@ final class Pump extends ChannelInboundHandlerAdapter {
     Channel to = target;
     if (!(message instanceof ByteBuf bytes)) {
       ReferenceCountUtil.release(
-          message); // the rest of a request's head, which was sent on already
+          // This is a leftover of the decoded request head, which is forwarded separately.
+          message);
     } else if (to == null) {
       early.add(bytes);
     } else {

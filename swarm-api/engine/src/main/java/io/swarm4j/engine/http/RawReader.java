@@ -6,7 +6,9 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 
-/** Hands on what comes over a connection that was taken over. */
+/**
+ * Passes the bytes that a client sends over a hijacked connection to a {@link Response.Incoming}.
+ */
 final class RawReader extends SimpleChannelInboundHandler<ByteBuf> {
   private final Response.Incoming incoming;
   private final ChannelSink out;
@@ -28,7 +30,8 @@ final class RawReader extends SimpleChannelInboundHandler<ByteBuf> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof ChannelInputShutdownReadComplete
         || event instanceof SslCloseCompletionEvent) {
-      end(); // the client closed its half, as the docker CLI does at the end of its input
+      // The client has half-closed the connection, as the docker CLI does at the end of its input.
+      end();
     }
     super.userEventTriggered(context, event);
   }

@@ -14,17 +14,18 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.Map;
 
 /**
- * Hands a connection to another server from one request on. Bytes go through as they are, so that
- * it makes no difference what they are; the connection ends with the answer, or with the stream
- * that it became.
+ * Proxies a client's connection to another server, beginning with the current request. The bytes
+ * are copied without being parsed, so any body or protocol works. The connection closes after the
+ * response or, for an upgraded connection, when the stream ends.
  */
 final class Relay {
   private Relay() {}
 
   /**
-   * Hands it over.
+   * Replaces the HTTP handlers of the client's connection with a relay to the peer, and forwards
+   * the request.
    *
-   * @param context of the handler that has got the request's head, which is removed
+   * @param context the context of the {@link RequestReader} that received the request head
    */
   static void begin(ChannelHandlerContext context, HttpRequest request, Peer peer) {
     Channel client = context.channel();
@@ -53,7 +54,8 @@ final class Relay {
   }
 
   /**
-   * The head of the request; but for upgrades, the peer shall end the connection when it is done.
+   * Serializes the request head for the peer. Unless the request is an upgrade, {@code Connection:
+   * close} is set, so that the peer closes the connection after its response.
    */
   private static ByteBuf head(HttpRequest request) {
     boolean upgrade = request.headers().contains(HttpHeaderNames.UPGRADE);

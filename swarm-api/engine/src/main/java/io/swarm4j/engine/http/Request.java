@@ -9,18 +9,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that was received in whole.
+ * An HTTP request whose body has been received completely.
  *
- * @param method such as {@code GET}
- * @param segments the decoded parts of the path between slashes
+ * @param method the HTTP method, such as {@code GET}
+ * @param segments the decoded segments of the path
  * @param isFolder whether the path ends with a slash
- * @param query its parameters
- * @param headers first value of each header, by lower-case name
- * @param body its content; must not be modified
- * @param local whether it came over a unix socket
- * @param certificate the one that its client has shown in the TLS handshake; null if none
+ * @param query the query parameters
+ * @param headers the first value of each header, keyed by lower-case name
+ * @param body the body, which must not be modified
+ * @param local whether the request arrived over a Unix socket
+ * @param certificate the certificate that the client presented in the TLS handshake, or null if
+ *     there is none
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over once, and up to megabytes
+@SuppressWarnings("ArrayRecordComponent") // The body may be megabytes, so it is not copied.
 public record Request(
     String method,
     List<String> segments,
@@ -31,7 +32,7 @@ public record Request(
     boolean local,
     @Nullable X509Certificate certificate) {
 
-  /** A request over TCP from a client without a certificate. */
+  /** Creates a request that arrived over TCP from a client without a certificate. */
   public Request(
       String method,
       List<String> segments,
@@ -42,12 +43,15 @@ public record Request(
     this(method, segments, isFolder, query, headers, body, false, null);
   }
 
-  /** The value of a header, null if it is absent. */
+  /**
+   * Returns the value of a header, or null if the header is absent. The case of the name is
+   * ignored.
+   */
   public @Nullable String header(String name) {
     return headers.get(name.toLowerCase(Locale.ROOT));
   }
 
-  /** The same request under a path without its first part. */
+  /** Returns a copy of this request without the first segment of its path. */
   public Request withoutFirstSegment() {
     return new Request(
         method,
@@ -60,7 +64,10 @@ public record Request(
         certificate);
   }
 
-  /** The same request with another value of a parameter; null leaves the parameter out. */
+  /**
+   * Returns a copy of this request with a query parameter replaced. A null value removes the
+   * parameter.
+   */
   public Request withParameter(String name, @Nullable String value) {
     Map<String, List<String>> values = new TreeMap<>(query.values());
     values.compute(name, (key, old) -> value == null ? null : List.of(value));
@@ -68,14 +75,14 @@ public record Request(
         method, segments, isFolder, new Query(values), headers, body, local, certificate);
   }
 
-  /** Path and query in the form in which a request carries them. */
+  /** Returns the path and the URL-encoded query, for use in an HTTP request line. */
   public String target() {
     QueryStringEncoder encoder = new QueryStringEncoder(path());
     query.values().forEach((name, values) -> values.forEach(v -> encoder.addParam(name, v)));
     return encoder.toString();
   }
 
-  /** The path as text, for messages. */
+  /** Returns the decoded path, for use in messages. */
   public String path() {
     return "/" + String.join("/", segments);
   }

@@ -35,14 +35,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts requests together, one at a time and within the limits, has them answered on a worker, and
- * reads on once the answer is out.
+ * The Netty handler that reads the HTTP requests of one connection and dispatches them to a worker
+ * thread.
+ *
+ * <p>The handler owns the partially received request, the connection's timeout, and the
+ * connection's share of the server's memory budget. This state is confined to the channel's event
+ * loop. Requests that exceed the {@link HttpLimits} are rejected, and requests that the {@link
+ * Outlet} selects are handed to a {@link Relay}.
+ *
+ * <p>The next request is read only after the previous response has been written. This bounds the
+ * memory for each connection, but rules out pipelining: a connection that sends a request early is
+ * closed after the current response.
  */
 final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
-  /** Headers by which requests of browsers are told apart. */
+  /**
+   * The headers that the checks against cross-origin requests and DNS rebinding use. They are
+   * dropped on Unix sockets, which browsers cannot reach.
+   */
   private static final Set<String> OF_BROWSERS = Set.of("host", "origin");
 
-  /** Bodies up to this size always find room. */
+  /**
+   * The size up to which a request body does not count against the shared memory budget, and so is
+   * never rejected for lack of memory.
+   */
   private static final int SMALL = 16 << 10;
 
   private final HttpLimits limits;
@@ -61,11 +76,11 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private long held;
 
   /**
-   * A reader for one connection.
+   * Creates a reader for one connection.
    *
-   * @param allHeld what all connections hold
-   * @param local whether it comes over a unix socket, where no browser gets and clients name any
-   *     host
+   * @param allHeld the memory budget that all connections share
+   * @param local whether the connection uses a Unix socket. Browsers cannot reach such a socket,
+   *     and its clients send arbitrary host names.
    */
   RequestReader(
       HttpLimits limits,
@@ -84,7 +99,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    // A client that connects and says nothing gets as long as one that is slow.
+    // A client that connects and sends nothing gets the same timeout as a slow request.
     startClock(context, limits.requestTime());
     context.read();
   }
@@ -92,7 +107,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
     if (answering != null) {
-      outOfTurn = true; // while its answer streams: it is never read, so the connection will end
+      // A request arrived during the previous response. It is dropped, so the connection is closed
+      // after that response.
+      outOfTurn = true;
       return;
     }
     if (part.decoderResult().isFailure()) {
@@ -143,7 +160,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     try {
       return outlet.of(request(request, new byte[0]));
     } catch (IllegalArgumentException malformed) {
-      return null; // which is told once the rest of it is here
+      return null; // The malformed URI is reported after the whole request has arrived.
     }
   }
 
@@ -168,7 +185,10 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Whether there is room for a body of that size, which grows by pieces. */
+  /**
+   * Grows this connection's reservation in the shared memory budget to the given body size. Returns
+   * false if the budget is exhausted.
+   */
   private boolean hold(long size) {
     if (!allHeld.take(size - held)) {
       return false;
@@ -263,7 +283,10 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         "request body too large: at most " + limits.bodyBytes() + " bytes are accepted");
   }
 
-  /** Answers what is not a request that could be served, and hangs up: what follows is unknown. */
+  /**
+   * Sends an error response and closes the connection, because the rest of the input can no longer
+   * be parsed reliably.
+   */
   private void refuse(ChannelHandlerContext context, int status, String message) {
     stopClock();
     head = null;
@@ -326,6 +349,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
-    context.close(); // a connection reset, or a failed TLS handshake: no client is left to tell
+    // After a connection reset or a failed TLS handshake, no error response can be sent.
+    context.close();
   }
 }

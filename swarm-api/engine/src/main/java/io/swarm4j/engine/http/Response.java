@@ -3,20 +3,20 @@ package io.swarm4j.engine.http;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The answer to a request. */
+/** An HTTP response, which is either complete, streamed, or a takeover of the connection. */
 public sealed interface Response {
 
-  /** The status code. */
+  /** Returns the HTTP status code. */
   int status();
 
-  /** Headers beyond those that the server adds by itself. */
+  /** Returns the response headers, other than those that the server adds automatically. */
   Map<String, String> headers();
 
-  /** The same answer with one more header. */
+  /** Returns a copy of this response with the given header added or replaced. */
   Response withHeader(String name, String value);
 
-  /** An answer that is there in whole. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, and up to megabytes
+  /** A response whose complete body is in memory. */
+  @SuppressWarnings("ArrayRecordComponent") // The body may be megabytes, so it is not copied.
   record Whole(int status, Map<String, String> headers, byte[] body) implements Response {
     @Override
     public Whole withHeader(String name, String value) {
@@ -24,7 +24,10 @@ public sealed interface Response {
     }
   }
 
-  /** An answer that comes bit by bit, until its source ends it or the client goes away. */
+  /**
+   * A response whose body is written incrementally, until its source ends the stream or the client
+   * disconnects.
+   */
   record Streamed(int status, Map<String, String> headers, Source source) implements Response {
     @Override
     public Streamed withHeader(String name, String value) {
@@ -33,8 +36,8 @@ public sealed interface Response {
   }
 
   /**
-   * The connection itself is handed over after the answer: with {@code 101} to a client that asked
-   * for an upgrade, with {@code 200} to one that did not.
+   * A response that hijacks the connection for raw bytes in both directions, as exec and attach
+   * require. The status is 101 if the client requested an upgrade, and 200 otherwise.
    */
   record TakenOver(Map<String, String> headers, Takeover takeover) implements Response {
     @Override
@@ -48,40 +51,47 @@ public sealed interface Response {
     }
   }
 
-  /** Produces a streamed answer. */
+  /** Produces the body of a streamed response. */
   @FunctionalInterface
   interface Source {
-    /** Called once the head of the answer is on its way. */
+    /**
+     * Starts writing the body to the sink. The server calls this method once, after it has queued
+     * the response headers.
+     */
     void start(Sink sink);
   }
 
-  /** Gets a connection that was taken over. */
+  /** Handles a hijacked connection, which carries raw bytes instead of HTTP. */
   @FunctionalInterface
   interface Takeover {
     /**
-     * Called once the head of the answer is on its way.
+     * Starts handling the connection. The server calls this method once, after it has written the
+     * response headers.
      *
-     * @param out to the client
-     * @return gets what the client sends
+     * @param out the sink for bytes to the client
+     * @return the receiver of the bytes that the client sends
      */
     Incoming start(Sink out);
   }
 
-  /** Gets what a client sends over a connection that was taken over, on one thread. */
+  /**
+   * Receives the bytes that a client sends over a hijacked connection. All calls are made on the
+   * same thread.
+   */
   interface Incoming {
-    /** Bytes; the receiver may keep the array. */
+    /** Called with the next bytes from the client. The receiver may keep the array. */
     void received(byte[] bytes);
 
-    /** The client sends no more. */
+    /** Called when the client has closed its output or the connection. */
     void ended();
   }
 
-  /** Text or JSON, by its content type. */
+  /** Returns a complete response with the given content type and body. */
   static Whole of(int status, String contentType, byte[] body) {
     return new Whole(status, Map.of("Content-Type", contentType), body);
   }
 
-  /** No content. */
+  /** Returns a response without a body. */
   static Whole empty(int status) {
     return new Whole(status, Map.of(), new byte[0]);
   }

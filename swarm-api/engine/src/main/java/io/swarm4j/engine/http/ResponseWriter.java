@@ -18,7 +18,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the answer to one request. */
+/** Writes the response to one request to the client's channel. */
 final class ResponseWriter {
   private final ChannelHandlerContext context;
   private final HttpRequest request;
@@ -27,9 +27,10 @@ final class ResponseWriter {
   private boolean gone;
 
   /**
-   * A writer.
+   * Creates a writer for one request.
    *
-   * @param next called on the channel's thread once the answer is out and the connection is free
+   * @param next runs on the channel's event loop when the response is complete and the connection
+   *     can be reused
    */
   ResponseWriter(ChannelHandlerContext context, HttpRequest request, Runnable next) {
     this.context = context;
@@ -37,7 +38,7 @@ final class ResponseWriter {
     this.next = next;
   }
 
-  /** Writes the answer; from any thread, once. */
+  /** Writes the response. This method may be called from any thread, but only once. */
   void write(Response response) {
     context
         .executor()
@@ -95,16 +96,21 @@ final class ResponseWriter {
     ChannelSink out = new ChannelSink(context.channel(), true, keep ? next : context::close);
     sink = out;
     try {
-      streamed.source().start(out); // a client that sees the head misses nothing after it
+      // Start the source before the headers are flushed, so that a client that has seen the headers
+      // misses no later event.
+      streamed.source().start(out);
     } catch (RuntimeException failed) {
       var unused = context.close();
       throw failed;
     }
     context.flush();
-    context.read(); // only so that the end of the connection is noticed
+    context.read(); // This read only serves to detect a disconnect.
   }
 
-  /** HTTP/1.0 knows no chunks: there a stream ends with the connection. */
+  /**
+   * Returns whether the client uses HTTP/1.1. HTTP/1.0 has no chunked encoding, so a stream must
+   * end by closing the connection.
+   */
   private boolean isHttp11() {
     return request.protocolVersion().isKeepAliveDefault();
   }
@@ -139,7 +145,10 @@ final class ResponseWriter {
                 });
   }
 
-  /** From now on a client may end its own half of a connection alone. */
+  /**
+   * Allows half-closure, so that the channel stays open for output after the client has closed its
+   * own output.
+   */
   static void stayOpenAtEndOfInput(Channel channel) {
     if (channel instanceof UnixChannel unix) {
       unix.stayOpenAtEndOfInput();
@@ -152,7 +161,7 @@ final class ResponseWriter {
     response.headers().forEach((name, value) -> target.headers().set(name, value));
   }
 
-  /** The client hung up. */
+  /** Notifies this writer that the client has disconnected, which ends a running stream. */
   void clientGone() {
     gone = true;
     if (sink != null) {

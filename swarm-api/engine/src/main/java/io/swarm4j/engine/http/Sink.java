@@ -2,40 +2,55 @@ package io.swarm4j.engine.http;
 
 import java.time.Duration;
 
-/** Where the bytes of a stream go. Thread-safe. */
+/**
+ * The output side of a streamed response or a hijacked connection, with backpressure.
+ * Implementations are thread-safe.
+ */
 public interface Sink {
 
   /**
-   * Sends bytes; they may wait in memory. Ignored once the client is gone.
+   * Sends bytes to the client without blocking, and buffers them if necessary. The bytes are
+   * discarded if the client has disconnected.
    *
-   * @return whether the client keeps up; a source that can wait should, until {@link #whenReady}
+   * @return false if the client is falling behind. A source that can pause should then wait for
+   *     {@link #whenReady}.
    */
   boolean write(byte[] bytes);
 
-  /** Bytes that wait for the client to take them. */
+  /** Returns the number of bytes that are buffered and have not been sent to the client yet. */
   long pending();
 
-  /** Runs an action once the client has taken most of what waited, at once if nothing waits. */
+  /**
+   * Runs an action once the send buffer has mostly drained or the stream has ended. If that is
+   * already the case, the action runs without delay.
+   */
   void whenReady(Runnable action);
 
-  /** Waits until the client has taken most of what waited, or is gone. Blocks. */
+  /** Blocks until the send buffer has mostly drained or the stream has ended. */
   void awaitReady();
 
-  /** Reads no more of what the client sends, so that it has to wait. */
+  /** Stops reading from the connection, which applies backpressure to the client. */
   void pauseReading();
 
-  /** Reads on. */
+  /** Resumes reading from the connection after {@link #pauseReading}. */
   void resumeReading();
 
-  /** Ends the stream gracefully after what was written. Idempotent. */
+  /**
+   * Ends the stream gracefully after all written bytes have been sent. This method is idempotent.
+   */
   void end();
 
-  /** Ends the stream gracefully once some time has passed. */
+  /** Ends the stream gracefully after the given delay. */
   void endAfter(Duration time);
 
-  /** Ends the connection at once, so that the client notices that something is missing. */
+  /**
+   * Closes the connection immediately, so that the client can tell that the response is incomplete.
+   */
   void abort();
 
-  /** Runs an action when the stream has ended, from whichever side; at once if it has. */
+  /**
+   * Runs an action when either side ends the stream, or without delay if the stream has already
+   * ended.
+   */
   void whenEnded(Runnable action);
 }

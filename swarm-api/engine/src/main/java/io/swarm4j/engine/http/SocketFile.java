@@ -13,23 +13,26 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** The file of a unix socket, and what may be in its place. */
+/**
+ * Validates the path of a Unix socket, removes stale socket files, and restricts their permissions.
+ */
 public final class SocketFile {
 
-  /** The bits of a file's mode that tell its kind, and their value for a unix socket. */
+  /** The mask for the file type bits of a Unix file mode ({@code S_IFMT}). */
   private static final int FILE_KIND = 0170000;
 
   private static final int SOCKET = 0140000;
 
-  /** What the address of a unix socket has room for on Linux. */
+  /** The maximum length of a Unix socket path on Linux, in bytes. */
   private static final int MAX_PATH_LENGTH = 107;
 
   private SocketFile() {}
 
   /**
-   * Refuses a path on which no server can listen. Changes nothing.
+   * Checks that a server could listen on the path, without changing any file.
    *
-   * @throws UnavailableException with the reason, and what to do
+   * @throws UnavailableException if the path cannot be used. The message gives the reason and the
+   *     remedy.
    */
   public static void check(Path path) {
     Path folder = path.toAbsolutePath().getParent();
@@ -48,7 +51,7 @@ public final class SocketFile {
     var unused = isStale(path);
   }
 
-  /** Frees the path if a process that has ended left its socket there. */
+  /** Deletes the socket file at the path if a process that has exited left it behind. */
   static void removeStale(Path path) {
     if (isStale(path)) {
       try {
@@ -59,7 +62,13 @@ public final class SocketFile {
     }
   }
 
-  /** Whether there is a socket on which no process listens; refuses anything else that is there. */
+  /**
+   * Returns whether the path is a socket on which no process listens, or false if the path does not
+   * exist.
+   *
+   * @throws UnavailableException if the path is another kind of file, or a socket that may be in
+   *     use
+   */
   private static boolean isStale(Path path) {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return false;
@@ -92,12 +101,15 @@ public final class SocketFile {
     }
   }
 
-  /** Lets only the user of this process connect. */
+  /**
+   * Restricts the socket file's permissions, so that only the user who runs this process can
+   * connect.
+   */
   static void restrict(Path path) {
     try {
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
     } catch (UnsupportedOperationException notPosix) {
-      // The file system has no such permissions; the folder's apply.
+      // The file system has no POSIX permissions, so only the directory's permissions apply.
     } catch (IOException failed) {
       throw new SwarmException("cannot restrict access to " + path, failed);
     }

@@ -14,8 +14,9 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection over a unix socket. Unlike Netty's own it can stay open for output after the client
- * has closed its half, which the docker CLI does at the end of its input.
+ * A Netty channel for an accepted Unix socket connection. Unlike Netty's own channel, it can stay
+ * open for output after the client has half-closed the connection, as the docker CLI does at the
+ * end of its input.
  */
 final class UnixChannel extends AbstractNioByteChannel {
   private final ChannelConfig config = new DefaultChannelConfig(this);
@@ -26,7 +27,9 @@ final class UnixChannel extends AbstractNioByteChannel {
     super(parent, socket);
   }
 
-  /** From now on the end of input is an event, and not the end of the connection. */
+  /**
+   * Enables half-closure. The end of input then fires a user event instead of closing the channel.
+   */
   void stayOpenAtEndOfInput() {
     staysOpen = true;
   }

@@ -93,7 +93,7 @@ final class UnixServerChannel extends AbstractNioMessageChannel implements Serve
 
   @Override
   protected boolean closeOnReadError(Throwable cause) {
-    return false; // one client that can not be accepted does not end the others
+    return false; // A failure to accept one client must not close the listening socket.
   }
 
   @Override

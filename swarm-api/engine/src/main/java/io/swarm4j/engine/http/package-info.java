@@ -1,5 +1,9 @@
 /**
- * A small HTTP/1.1 server for APIs: bounded, streaming, with connections that can be taken over.
+ * Implements the small Netty-based HTTP/1.1 server and client behind the Engine API. The server
+ * limits request sizes, streams responses with backpressure, and supports hijacked and proxied
+ * connections.
+ *
+ * <p>Start with {@link io.swarm4j.engine.http.HttpServer}.
  */
 @Internal
 @NullMarked
