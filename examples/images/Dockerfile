@@ -1,5 +1,6 @@
-# The sample applications as images of about 2 MB: a static program of our own (src/) and a static busybox, for a shell
-# and its tools. Build one with: docker build --target customer -t swarm4j/customer . (root/ is laid out by ../testbed)
+# Builds the sample applications as images of about 2 MB. Each image contains the static program from src/, and a static
+# busybox that provides a shell and its tools. The script ../testbed creates the directory root/ in the build context.
+# To build one image: docker build --target customer -t swarm4j/customer .
 FROM scratch AS base
 COPY root /
 ENV PATH=/usr/local/bin:/bin

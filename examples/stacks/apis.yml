@@ -1,4 +1,5 @@
-# The two tiers of company.yml with all of the engine's defaults, and more of the one behind.
+# The two tiers of company.yml, with the default update and restart policies and more replicas of the backend
+# `customer`.
 version: "3.8"
 
 services:

@@ -1,11 +1,12 @@
-# A service that can be corrupted (GET /calc/divide?numerator=1&denominator=0) and is then replaced,
-# because its health check finds out.
+# A service that replaces its broken tasks. The request GET /calc/divide?numerator=1&denominator=0 corrupts a task. The
+# task's health check then fails, and the swarm replaces the task.
 version: "3.8"
 
 services:
   calc:
     image: swarm4j/calc
-    environment: {PORT: "3000"} # as Java code it has no other; a port below 1024 takes a privilege there
+    # The image's default port is 80. When the task runs as Java code, a port below 1024 would require privileges.
+    environment: {PORT: "3000"}
     ports:
       - "${CALC_PORT:-7000}:3000"
     healthcheck:

@@ -1,4 +1,4 @@
-# Two tiers: `balance`, which the world may call, asks `customer`, which only the stack can reach.
+# An application with two tiers. The published frontend `balance` calls `customer`, which only the stack can reach.
 version: "3.8"
 
 services:

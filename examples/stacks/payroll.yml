@@ -1,4 +1,4 @@
-# An application with versions 1, 2 and 3: change the tag, deploy again, and watch the roll-out.
+# An application whose image has the tags 1, 2 and 3. Change the tag and deploy again to watch a rolling update.
 version: "3.8"
 
 services:

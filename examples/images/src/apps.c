@@ -1,6 +1,7 @@
 /*
- * The sample applications and their tools: one static program, which is a different one under each
- * of its names, or as "app NAME". The port is PORT, else 3000.
+ * The sample applications and the tools curl and dig, in one static program. The name under which
+ * the program is called selects what it runs, as does "app NAME". The applications listen on the
+ * port in the variable PORT, or on 3000 by default.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -34,7 +35,7 @@ static const char *after(const struct request *request, const char *prefix) {
   return request->path + strlen(prefix);
 }
 
-/* Pages that every site has. */
+/* Routes that every application serves. */
 
 static void inspect(const struct request *request, struct reply *reply) {
   say_json(reply,
@@ -44,7 +45,7 @@ static void inspect(const struct request *request, struct reply *reply) {
            request->bytes_written);
 }
 
-/* Ends the process as an uncaught exception would. */
+/* Simulates a crash. The process exits after the reply, with the parameter "code" or with 1. */
 static void critical(const struct request *request, struct reply *reply) {
   char code[16];
   parameter(request, "code", code, sizeof code);
@@ -55,7 +56,7 @@ static void critical(const struct request *request, struct reply *reply) {
 
 #define EVERYWHERE {"/inspect", inspect}, {"/critical", critical}, {NULL, NULL}
 
-/* customer: the tier behind. */
+/* customer: the backend of the two-tier application. */
 
 static const char *const names[] = {"Ada", "Barbara", "Charles", "Dorothy", "Edsger", "Fran"};
 
@@ -81,7 +82,7 @@ static int run_customer(void) {
   return serve(port(), routes);
 }
 
-/* balance: the tier in front, which asks the one behind. */
+/* balance: the frontend of the two-tier application, which calls customer. */
 
 static void balance(const struct request *request, struct reply *reply) {
   char url[1024], body[4096];
@@ -112,7 +113,7 @@ static int run_balance(void) {
   return serve(port(), routes);
 }
 
-/* payroll: the same in several versions. */
+/* payroll: reports its version, so that rolling updates can be observed. */
 
 static void payroll(const struct request *request, struct reply *reply) {
   (void)request;
@@ -125,7 +126,7 @@ static int run_payroll(void) {
   return serve(port(), routes);
 }
 
-/* calc: corrupted for good by a division by zero. */
+/* calc: stays unhealthy after a division by zero. */
 
 static atomic_int corrupted;
 
@@ -169,7 +170,7 @@ static int run_calc(void) {
   return serve(port(), routes);
 }
 
-/* cowsay: a page that needs another program. */
+/* cowsay: runs the program fortune for each request, and fails if that program is missing. */
 
 static void cowsay(const struct request *request, struct reply *reply) {
   (void)request;
@@ -226,7 +227,7 @@ static int run_needsecret(void) {
   return serve(port(), routes);
 }
 
-/* stress: as much work as one wants. */
+/* stress: consumes the requested CPU time. */
 
 static void stress(const struct request *request, struct reply *reply) {
   char text[16];
@@ -247,7 +248,7 @@ static int run_stress(void) {
   return serve(port(), routes);
 }
 
-/* welcome: a web server's first page. */
+/* welcome: serves a welcome page, as a newly installed web server does. */
 
 static void welcome(const struct request *request, struct reply *reply) {
   (void)request;
@@ -260,7 +261,7 @@ static int run_welcome(void) {
   return serve(port(), routes);
 }
 
-/* slowstop: takes its time to end. */
+/* slowstop: exits only SLOW_SECONDS after it has received a stop signal. */
 
 static int run_slowstop(void) {
   sigset_t stop;
@@ -277,7 +278,7 @@ static int run_slowstop(void) {
   return 0;
 }
 
-/* probed: what health probes may come across; never answers /slow. */
+/* probed: a target for health probes. /ok succeeds, /broken fails and /slow hangs. */
 
 static void ok(const struct request *request, struct reply *reply) {
   (void)request;
@@ -301,7 +302,7 @@ static int run_probed(void) {
   return serve(port(), routes);
 }
 
-/* Tools. */
+/* Minimal replacements for curl and dig. */
 
 static int curl(int count, char **words) {
   static char body[1 << 20];
@@ -327,7 +328,7 @@ static int curl(int count, char **words) {
   return 0;
 }
 
-/* Prints the IPv4 addresses of a name, one a line. */
+/* Prints the IPv4 addresses of a name, one per line. */
 static int dig(int count, char **words) {
   if (count < 2) {
     fprintf(stderr, "usage: dig [+short] NAME\n");

@@ -81,7 +81,10 @@ static void name_end(int fd, int remote, char *text, size_t size) {
   snprintf(text, size, "%s:%d", ip, failed ? 0 : ntohs(address.sin_port));
 }
 
-/* Reads the head of a request; its size, 0 at the end of the connection. */
+/*
+ * Reads the start line and headers of an HTTP message, and returns their size in bytes. Returns 0
+ * if the connection ends first, or if they do not fit into the buffer.
+ */
 static size_t read_head(int fd, char *head) {
   size_t size = 0;
   while (size < HEAD_BYTES - 1) {

@@ -20,7 +20,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- No library comes in two versions. -->
+        <!-- Fails the build if the dependencies contain two versions of a library. -->
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>
         <executions>

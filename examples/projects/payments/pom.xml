@@ -49,7 +49,7 @@
       <version>0.5.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
-    <!-- The broker, and the commands of its image -->
+    <!-- The Kafka broker and its command-line tools, which the tests run in place of the Kafka image. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>

@@ -52,7 +52,7 @@
         <version>3.5.4</version>
       </plugin>
       <plugin>
-        <!-- No library comes in two versions, and no class twice. -->
+        <!-- Fails the build if the dependencies contain two versions of a library, or the same class twice. -->
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>
         <dependencies>

@@ -43,7 +43,7 @@
       <artifactId>swarm-micrometer</artifactId>
       <version>0.5.0-SNAPSHOT</version>
     </dependency>
-    <!-- the Engine API, which shares Netty with the web server -->
+    <!-- The Docker Engine API. It uses the same Netty as the application's web server. -->
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-engine</artifactId>

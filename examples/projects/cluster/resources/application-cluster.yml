@@ -1,4 +1,5 @@
-# The same on all members. MEMBER is needed only because these three share one machine.
+# All members use this file. The variable MEMBER is needed only because the three members of this example share a
+# machine.
 swarm4j:
   data-directory: target/data/member-${MEMBER}
   cluster:

@@ -46,7 +46,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- The programs that shop.yml starts from the class path of the tests -->
+    <!-- shop.yml starts these programs from the test class path. -->
     <dependency>
       <groupId>shop</groupId>
       <artifactId>prices</artifactId>
@@ -77,7 +77,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- Those that it starts as jars, which Maven then builds first -->
+    <!-- shop.yml starts these programs from their jars. The dependencies only make Maven build the jars first. -->
     <dependency>
       <groupId>shop</groupId>
       <artifactId>orders</artifactId>

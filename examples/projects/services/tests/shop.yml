@@ -1,4 +1,4 @@
-# An ordinary stack file. x-program says what runs in place of each image; Docker ignores it.
+# An ordinary stack file. The key x-program names the program that runs in place of an image. Docker ignores that key.
 x-small-jvm: &small-jvm
   JAVA_TOOL_OPTIONS: -Xmx192m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
 
@@ -18,7 +18,7 @@ services:
     x-program: {jar: ../orders/target/orders.jar}
     environment:
       <<: *small-jvm
-      # The gateway does not repeat a request, so it must not meet a kept connection that closes.
+      # Disables keep-alive. The gateway does not retry, so a request would fail if its reused connection were closing.
       SERVER_TOMCAT_MAXKEEPALIVEREQUESTS: 1
     expose: [8080]
     depends_on: [db]

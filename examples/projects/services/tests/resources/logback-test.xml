@@ -1,4 +1,4 @@
-<!-- For the tests, and for the programs that run on their class path. -->
+<!-- Configures logging for the tests, and for the programs that are started from the test class path. -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
