@@ -1,4 +1,4 @@
-// Draws the swarm as it changes.
+// The entry point of the dashboard. Subscribes to the swarm's changes and schedules redraws.
 
 import { el, make, setText, sync } from './dom.js';
 import { drawEvents } from './events.js';
@@ -42,7 +42,8 @@ function draw() {
   drawServices(swarm, changed, filter);
   drawPanel(swarm, changed);
   drawSummary(swarm);
-  pause = Math.min(MAX_PAUSE, 3 * (performance.now() - begin)); // leaves time for clicks
+  // Pause in proportion to the drawing time, so that the page stays responsive.
+  pause = Math.min(MAX_PAUSE, 3 * (performance.now() - begin));
 }
 
 function plan() {
@@ -51,14 +52,15 @@ function plan() {
   setTimeout(() => requestAnimationFrame(draw), pause);
 }
 
-// For what somebody does who waits to see it.
+// Redraws everything without the usual pause, in response to user input.
 function drawAll() {
   drawn = null;
   pause = 0;
   plan();
 }
 
-// Warnings are no part of the swarm's state: a deployment that changes nothing may still change them.
+// Fetches and shows the deployment warnings. They are polled because they are not part of the
+// swarm's state, and even a deployment that changes no object can change them.
 async function showWarnings() {
   const answer = await fetch('warnings').catch(() => null);
   if (!answer || !answer.ok) return;

@@ -1,5 +1,5 @@
-// A colour per service: nine hues that are told apart at a glance, then the same ones darker. Red is
-// left to what is wrong.
+// Assigns a colour to each service. The palette has nine distinct hues, followed by darker shades
+// of the same hues. Red is reserved for errors.
 
 const HUES = [255, 60, 150, 325, 205, 90, 290, 175, 120];
 const LIGHTNESS = ['64%', '47%'];
@@ -12,7 +12,8 @@ function hash(text) {
   return value;
 }
 
-// The same one for a name wherever that is free, so that a service looks alike on all screens.
+// Returns the colour that the name hashes to, or the next free colour if that one is taken. Hashing
+// usually gives a service the same colour in every browser.
 function choose(name) {
   const first = hash(name);
   const used = new Set(chosen.values());

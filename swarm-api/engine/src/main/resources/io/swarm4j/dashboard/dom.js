@@ -1,4 +1,5 @@
-// Elements of the page. What users named only ever becomes text, never markup.
+// DOM helpers. Strings are always inserted as text and never as markup, because they can contain
+// user input.
 
 export const el = id => document.getElementById(id);
 
@@ -17,7 +18,8 @@ export function setData(node, name, value) {
   if (node.dataset[name] !== value) node.dataset[name] = value;
 }
 
-// Keeps elements by key, so that focus and scroll position survive each drawing.
+// Updates the children of `parent` to match `items`. Elements are reused by key, so that the focus
+// and the scroll position survive a redraw.
 export function sync(parent, items, key, create, update) {
   const old = new Map();
   for (const child of parent.children) old.set(child.itemKey, child);
@@ -37,7 +39,7 @@ export function sync(parent, items, key, create, update) {
   for (const child of old.values()) child.remove();
 }
 
-// Replaces the content of an element if what it is made from has changed.
+// Rebuilds the children of an element if `source` has changed since the last call.
 export function fill(node, source, build) {
   const text = JSON.stringify(source);
   if (node.madeFrom === text) return;

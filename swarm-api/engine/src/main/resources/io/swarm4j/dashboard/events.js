@@ -1,4 +1,4 @@
-// What happened last, with its cause, as the swarm's history has it.
+// Shows the most recent events from the swarm's history, with their causes.
 
 import { el, fill, make } from './dom.js';
 import { clock, shortName } from './words.js';
@@ -34,8 +34,10 @@ async function load(heard) {
   if (!time) heard(history);
 }
 
-// Asks once more if something has changed meanwhile; a history that takes long to read, less often.
-// Calls back with all that the server tells of the whole history.
+// Loads and draws the events up to `time`, or the latest events if `time` is null. Calls that
+// arrive during a request are merged into one further request, and the pause between requests grows
+// with their duration. If `time` is null, `heard` receives the server's whole response, which also
+// describes the time range of the history.
 export async function drawEvents(time, heard) {
   upTo = time;
   again = true;

@@ -1,5 +1,5 @@
-// What the words in the search field leave to be seen: all of them have to be in a task's name,
-// image, state or node.
+// Filters the page by the words in the search field. A task matches if each word occurs in its
+// name, image, state or node name.
 
 import { describe, isWanted } from './words.js';
 

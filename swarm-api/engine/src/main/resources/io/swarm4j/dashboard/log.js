@@ -1,4 +1,4 @@
-// The last lines that a task wrote, and what it writes while they are looked at.
+// Shows the last lines of a task's output, and follows the output while the panel is open.
 
 import { el, make, setText } from './dom.js';
 import { clock } from './words.js';
@@ -39,5 +39,6 @@ export function followOutput(task) {
   });
   stream.addEventListener('gap', event => add(make('li', JSON.parse(event.data).text, { 'data-stream': 'gap' })));
   stream.addEventListener('end', () => stream && stream.close());
-  stream.onopen = () => el('output').replaceChildren(); // it begins anew after a lost connection
+  // Clear the list, because the server sends the last lines again after a reconnect.
+  stream.onopen = () => el('output').replaceChildren();
 }

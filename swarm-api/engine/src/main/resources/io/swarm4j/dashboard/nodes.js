@@ -1,4 +1,5 @@
-// The nodes as columns with their tasks. Only those in sight are drawn, so that thousands cost little.
+// Draws each node as a column of tasks. Only the columns near the viewport are drawn, which keeps
+// the page fast with thousands of nodes.
 
 import { el, make, setData, setText, sync } from './dom.js';
 import { byName, hasEnded, isWanted, plural, runs } from './words.js';
@@ -19,7 +20,7 @@ const sight = new IntersectionObserver(entries => {
   redraw();
 }, { rootMargin: '600px' });
 
-// Called whenever there are columns in sight that may have to be drawn.
+// Registers the callback to run when visible columns may need to be drawn.
 export function whenScrolled(action) {
   redraw = action;
 }
@@ -34,7 +35,7 @@ function create(node) {
   return item;
 }
 
-// What the tasks of a node have reserved: in words, and as a bar.
+// Draws the CPUs and memory that the node's tasks have reserved, as text and as a bar.
 function drawReserved(place, node, tasks) {
   const holding = tasks.filter(task => !hasEnded(task));
   const used = RESOURCES.map(([what, unit, scale]) =>
@@ -77,7 +78,8 @@ function draw(item, node, swarm, filter) {
   setText(more, tasks.length > MAX_TILES ? plural(tasks.length - MAX_TILES, 'more task') : '');
 }
 
-// A column that is still to be drawn takes about the room that it will need, so that few are in sight.
+// Gives an undrawn column its estimated height. Otherwise many empty columns would fit into the
+// viewport, and all of them would be drawn.
 function reserveRoom(item, count) {
   item.style.minHeight = 60 + (count > MAX_LARGE ? Math.ceil(count / 7) * 26 : count * 45) + 'px';
 }
@@ -102,7 +104,8 @@ export function drawNodes(swarm, touched, filter) {
       later ||= due;
     }
   });
-  if (later) setTimeout(redraw); // by then, those drawn may have moved the others out of sight
+  // Draw the remaining columns later. The columns just drawn may push them out of the viewport.
+  if (later) setTimeout(redraw);
   inSight = new Set([...inSight].filter(item => item.isConnected));
   if (touched && !touched.has('')) return;
   const waiting = swarm.tasksOn('').filter(isWanted).filter(task => filter.hasTask(swarm, task));

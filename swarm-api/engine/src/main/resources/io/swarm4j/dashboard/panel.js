@@ -1,4 +1,4 @@
-// Opens a task, service or node: the part of the address behind # says which.
+// The panel with the details of a task, service or node. The URL's fragment selects the object.
 
 import { el, fill, make, setData, setText } from './dom.js';
 import { drawRollout } from './rollout.js';
@@ -22,7 +22,7 @@ let reloading = false;
 
 const ask = path => fetch(path).then(answer => answer.ok ? answer.json() : null).catch(() => null);
 
-// The server knows more than the list of all has: why it is as it is, and what happened to it.
+// Fetches the explanation and the history of the selected object, which the change stream lacks.
 async function load() {
   const { kind, id } = subject;
   const path = kind + 's/' + encodeURIComponent(id);
@@ -33,7 +33,7 @@ async function load() {
   draw();
 }
 
-// After changes, which may be many a second.
+// Reloads the details after a change. Reloads are throttled, because changes can be very frequent.
 async function reload() {
   stale = true;
   if (reloading) return;
@@ -105,7 +105,7 @@ panel.addEventListener('close', () => {
   stopUsage();
 });
 
-// A click beside the panel closes it.
+// A click outside the panel closes it.
 panel.addEventListener('click', event => {
   if (event.target === panel && event.clientX < panel.getBoundingClientRect().left) panel.close();
 });

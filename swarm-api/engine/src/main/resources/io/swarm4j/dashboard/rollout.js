@@ -1,4 +1,4 @@
-// A roll-out as it happens: slot by slot, from the earlier version to the new one.
+// Shows the progress of a rolling update, with the version that each slot runs.
 
 import { el, make, setData, setText, sync } from './dom.js';
 import { SYMBOL, byName, clock, describe, span, tone } from './words.js';
@@ -6,7 +6,7 @@ import { account, isMoving, updateText } from './services.js';
 
 const MAX_SLOTS = 400;
 
-// The task of each slot that tells how far it is: one of the new version, if there is one.
+// Returns one task per slot, preferring a task of the new version.
 function perSlot(tasks, version) {
   const slots = new Map();
   for (const task of tasks) {
@@ -16,7 +16,7 @@ function perSlot(tasks, version) {
   return [...slots.values()];
 }
 
-// The number of a slot; where each node has one, the node.
+// Returns the number of the task's slot, or the name of its node if the service is global.
 function slotName(task, service, swarm) {
   const slot = task.name.slice(service.name.length + 1);
   const node = swarm.nodes.get(slot);

@@ -1,4 +1,4 @@
-// The services, each with how far it is from what is wanted, and why.
+// Draws the list of services, with their running and desired task counts and their main problem.
 
 import { el, make, setData, setText, sync } from './dom.js';
 import { byName, describe, hasEnded, newestFirst, runs, shallRun, tone } from './words.js';
@@ -22,7 +22,8 @@ export function account(swarm, service) {
   };
 }
 
-// What most of the tasks say that shall run and do not, and how the last one failed.
+// Returns the most common problem among the tasks that should be running, followed by the last
+// failure if that differs. Returns an empty string if no task has a problem.
 function trouble(tasks, alive) {
   const counts = new Map();
   for (const task of alive) {
@@ -77,7 +78,8 @@ export function drawServices(swarm, touched, filter) {
   });
 }
 
-// While a mouse or the keyboard points at a service, its tasks stand out among all others.
+// While a service is hovered over or has the keyboard focus, the tasks of other services are
+// dimmed.
 const sheet = new CSSStyleSheet();
 document.adoptedStyleSheets = [sheet];
 let pointed = '';

@@ -1,4 +1,5 @@
-// The swarm as this manager knows it, from the server, and whether that is still so.
+// Receives the swarm's state and its changes as server-sent events, and shows the connection
+// status.
 
 import { el, setData, setText } from './dom.js';
 import { Swarm } from './swarm.js';
@@ -8,8 +9,9 @@ function connection(text, live) {
   setData(el('connection'), 'state', live ? 'live' : 'waiting');
 }
 
-// Calls back with the swarm whenever something in it has changed, and whether all of it is there. A
-// large one comes in parts: the first time they are shown as they come, later once all have.
+// Calls `changed(swarm, complete)` after each change. The state of a large swarm arrives in parts,
+// and `complete` is true once all parts have arrived. On the first connection, each part is
+// reported as it arrives. After a reconnect, only the complete state is reported.
 export function follow(changed) {
   let swarm;
   let complete;

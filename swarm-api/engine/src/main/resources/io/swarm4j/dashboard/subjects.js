@@ -1,4 +1,4 @@
-// What the panel tells of a task, a service and a node.
+// Builds the content of the details panel for a task, a service or a node.
 
 import { SYMBOL, byName, clock, isWanted, newestFirst, remark, shortName, span, tone } from './words.js';
 import { account, isMoving, updateText } from './services.js';
@@ -9,7 +9,8 @@ function gone(kind, id) {
     facts: [['id', id]], tasks: [], tasksTitle: '' };
 }
 
-// What the server says of a thing as it is now; of the past, only what the page sees itself.
+// Returns the rows that explain an object's state. The server explains only the current state, so a
+// view of the past shows `trouble` instead, which the page has derived itself.
 function accountOf(details, trouble) {
   const account = details && !document.documentElement.classList.contains('past') && details.account;
   return account

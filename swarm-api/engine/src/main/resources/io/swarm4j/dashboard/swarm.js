@@ -1,4 +1,4 @@
-// Nodes, services and tasks at one time, and what has changed since they were drawn.
+// Holds the nodes, services and tasks at one point in time, and tracks which of them need a redraw.
 
 const AWAY = new Set(['down', 'disconnected']);
 
@@ -15,7 +15,7 @@ export class Swarm {
     }
   }
 
-  // Takes a new object in, or null for one that is gone.
+  // Adds or replaces an object, or removes it if `now` is null.
   change(kind, id, now) {
     const before = this[kind].get(id);
     if (now) this[kind].set(id, now);
@@ -32,12 +32,13 @@ export class Swarm {
     }
   }
 
-  // What keeps a node out of reach; empty if nothing does.
+  // Returns the node's status if the node is unreachable, or an empty string otherwise.
   #away(node) {
     return node && AWAY.has(node.status) ? node.status : '';
   }
 
-  // Whatever a task was last heard of, it is not known to do that while its node is out of reach.
+  // Updates the field `away` of the node's tasks. While a node is unreachable, the last reported
+  // state of its tasks may be out of date.
   #mark(id, node) {
     for (const task of this.tasksOn(id)) {
       if (task.away !== this.#away(node)) this.change('tasks', task.id, { ...task, searched: undefined });
@@ -53,7 +54,7 @@ export class Swarm {
     }
   }
 
-  // The tasks of a node; of none with the empty id.
+  // Returns the tasks on a node. The empty id selects the tasks that have no node yet.
   tasksOn(node) {
     return [...(this.perNode.get(node) || new Map()).values()];
   }
@@ -62,7 +63,7 @@ export class Swarm {
     return [...(this.perService.get(service) || new Map()).values()];
   }
 
-  // Ids of what has changed since the last call.
+  // Returns the ids of the objects that have changed since the last call.
   takeTouched() {
     const touched = this.touched;
     this.touched = new Set();

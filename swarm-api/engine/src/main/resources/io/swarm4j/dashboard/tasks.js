@@ -1,5 +1,5 @@
-// Tasks as tiles in the colour of their service. One tab stop leads to a group of them, arrows from
-// there on.
+// Draws tasks as tiles in the colour of their service. Each group of tiles is a single tab stop,
+// and the arrow keys move the focus within the group.
 
 import { make, setData, setText, sync } from './dom.js';
 import { SYMBOL, describe, shortName, tone } from './words.js';
@@ -33,8 +33,8 @@ function draw(tile, task, service, small, node) {
   setText(tile.lastElementChild, small ? '' : where + (plain ? task.image : describe(task)));
 }
 
-// Draws tasks as tiles; as small ones without text if they are many. Nodes are named where the group
-// is not that of one.
+// Draws a group of tasks. More than MAX_LARGE tasks are drawn as small tiles without text. If
+// `withNodes` is true, each tile also names the task's node.
 export function drawTiles(group, tasks, swarm, withNodes) {
   const small = tasks.length > MAX_LARGE;
   group.classList.toggle('small', small);

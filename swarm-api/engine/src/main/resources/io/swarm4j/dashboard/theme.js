@@ -1,8 +1,10 @@
-// Light or dark as the system has it, or as chosen here. Runs before the page is painted.
+// Applies the theme that the user has chosen, or the system's theme by default. This script runs
+// before the page is first painted.
 {
   const KEY = 'swarm4j.theme';
   const root = document.documentElement;
-  // A browser may refuse to keep anything; then the choice holds as long as the page.
+  // A browser may deny access to localStorage. The choice then lasts only until the page is
+  // reloaded.
   const kept = action => { try { return action(); } catch { return null; } };
   root.dataset.theme = kept(() => localStorage.getItem(KEY)) || '';
   addEventListener('DOMContentLoaded', () => {

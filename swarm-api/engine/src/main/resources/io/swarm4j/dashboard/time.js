@@ -1,4 +1,4 @@
-// Leads back to any time that the history knows, and shows the swarm as it was then.
+// The time slider, which shows the swarm as it was at any time that the history covers.
 
 import { el, fill, make, setText } from './dom.js';
 import { clock, span } from './words.js';
@@ -9,12 +9,14 @@ const DELAY = 150;
 const STEPS = 1000;
 
 let marks = [];
-let ahead = 0; // of the clock here, that of the server
+// The number of milliseconds by which the server's clock is ahead of the browser's clock.
+let ahead = 0;
 let chosen = null;
 let show = () => {};
 let loading = null;
 
-// The moment after an event: the server counts finer than a millisecond.
+// Returns a time just after an event. The server's timestamps are finer than a millisecond, so the
+// truncated time could precede the event.
 const after = mark => Date.parse(mark.at) + 1;
 
 const now = () => Date.now() + ahead;
@@ -29,7 +31,7 @@ function drawLabel() {
   document.documentElement.classList.toggle('past', Boolean(chosen));
 }
 
-// The end of the slider is now.
+// Extends the range of the slider to the current time.
 function extend() {
   const slider = el('moment');
   slider.max = now();
@@ -37,7 +39,7 @@ function extend() {
   slider.value = chosen || slider.max;
 }
 
-// Takes in how far the history reaches, and what stands out in it.
+// Updates the slider with the time range of the history, and marks its notable events.
 export function drawTime(history) {
   el('time').hidden = !history.first;
   if (!history.first) return;
@@ -82,7 +84,8 @@ function jump(direction) {
   else if (times.length) choose(Math.max(...times));
 }
 
-// Calls back with the swarm at the chosen time, or with null for now.
+// Calls `action` with the swarm at the selected time, or with null when the user returns to the
+// live view.
 export function followTime(action) {
   show = action;
   el('moment').addEventListener('input', () => choose(Number(el('moment').value)));

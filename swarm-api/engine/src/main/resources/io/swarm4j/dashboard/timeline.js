@@ -1,4 +1,4 @@
-// What happened to a task, service or node, with the time between the steps.
+// Shows the history of a task, service or node, with the time that passed between its events.
 
 import { el, fill, make } from './dom.js';
 import { clock, span } from './words.js';

@@ -1,4 +1,5 @@
-// What the task or service in the panel uses. Nodes are asked only while it is open.
+// Shows the resource usage of the task or service in the panel. The usage is polled only while the
+// panel is open, because each request queries the nodes.
 
 const PERIOD_MILLIS = 2000;
 

@@ -1,4 +1,4 @@
-// What states are called, and how they look.
+// Classifies task states, and formats states, names and times for display.
 
 const ENDED = new Set(['complete', 'shutdown', 'failed', 'rejected', 'orphaned', 'remove']);
 const BAD = new Set(['failed', 'rejected', 'orphaned']);
@@ -8,10 +8,11 @@ export const shallRun = task => !ENDED.has(task.desired);
 
 export const runs = task => task.state === 'running' && !task.away;
 
-// Not yet over, or to be seen because its slot has nothing else to show.
+// Returns whether a task is shown on its node. An ended task is still shown while its desired state
+// is not terminal, because its slot has no other task to show.
 export const isWanted = task => shallRun(task) || !hasEnded(task);
 
-// The symbol says in shape what the colour says: neither is the only sign.
+// Each tone has a symbol as well as a colour, so that colour is never the only indicator.
 export const SYMBOL = { good: '●', busy: '◐', bad: '✖', over: '○' };
 
 export function tone(task) {
@@ -20,7 +21,7 @@ export function tone(task) {
   return ENDED.has(task.state) ? 'over' : 'busy';
 }
 
-// What there is to say of a task beside its state, in the words of `docker service ps`.
+// Returns the error or the reason for a task's state, in the wording of `docker service ps`.
 export function remark(task) {
   if (task.away && !hasEnded(task)) return 'its node is ' + task.away;
   return task.error || (task.reason && task.state !== 'running' ? task.reason : '');
@@ -32,7 +33,8 @@ export function describe(task) {
     (task.health ? ' (' + task.health + ')' : '') + (why ? ': ' + why : '');
 }
 
-// Tasks of global services are named by the id of their node, which tells nobody anything.
+// Removes the node id from the name of a global service's task, because it means nothing to
+// readers.
 export const shortName = task => task.name.replace(/\.[0-9a-z]{25}$/, '');
 
 const collator = new Intl.Collator(undefined, { numeric: true });
@@ -42,7 +44,7 @@ export const newestFirst = (a, b) => a.at < b.at ? 1 : a.at > b.at ? -1 : 0;
 
 export const plural = (count, one) => count + ' ' + one + (count === 1 ? '' : 's');
 
-// A length of time, such as 1.4 s or 3 h 20 min.
+// Formats a duration, such as "1.4 s" or "3 h 20 min".
 export function span(millis) {
   const seconds = Math.max(0, millis) / 1000;
   if (seconds < 10) return Math.round(seconds * 10) / 10 + ' s';
@@ -53,7 +55,7 @@ export function span(millis) {
   return hours < 48 ? hours + ' h ' + minutes % 60 + ' min' : Math.floor(hours / 24) + ' days';
 }
 
-// A point in time: the clock alone today, with the date before.
+// Formats a timestamp as a time of day, and includes the date unless it is today.
 export function clock(at) {
   const time = new Date(at);
   return time.toDateString() === new Date().toDateString()
