@@ -1,17 +1,20 @@
 /*
- * One holder of a fenced slot, under two leaders. docs/architecture.md names the class of each rule.
+ * Models the lease protocol, which ensures that a fenced slot has at most one running task even
+ * while a deposed leader is still active. docs/protocol.md describes the rules and names the class
+ * that enforces each of them.
  *
- * The slot's task is assigned to a node that two processes claim to be: the original, and one with a
- * copy of its disk. Messages are lost or take any time. Time passes between any two steps, so every
- * process and every leader can pause at any point. Clocks run at the same rate, and share no origin.
+ * The slot's task is assigned to a node that two processes claim to be. One is the original, and
+ * the other runs on a copy of its disk. Messages can be lost or delayed for any time. Time can pass
+ * between any two steps, so every process and every leader can pause at any point. All clocks run
+ * at the same rate, but have no common origin.
  *
- * Each of these macros takes one rule out, and then spin finds two holders:
- *   NO_GATE          a successor does not wait for the end of its predecessor
- *   TRUSTS_REMOVAL   the removal of a node ends its tasks
- *   TRUSTS_COPY      every session of the node is given the task
- *   REVIVES_LEASE    an answer renews a lease that has expired
- *   COUNTS_REFUSAL   a deposed leader takes itself for confirmed
- *   FORGETS_LEASES   a new leader does not wait for the leases of the former
+ * Defining one of these macros removes one rule, and spin then finds two holders:
+ *   NO_GATE          The successor task does not wait until its predecessor has ended.
+ *   TRUSTS_REMOVAL   Removing a node marks its tasks as ended.
+ *   TRUSTS_COPY      Every session of the node receives the task.
+ *   REVIVES_LEASE    A heartbeat response renews a lease that has already expired.
+ *   COUNTS_REFUSAL   A deposed leader acts as if a majority still confirmed its leadership.
+ *   FORGETS_LEASES   A new leader does not wait for the leases that the former leader granted.
  */
 #define LEASE 3
 #define GRACE 1
@@ -26,17 +29,22 @@ mtype = { none, heartbeat, answer, assignment };
 
 /* The committed state. */
 bit term, removed, ended, successor;
-bit endedInFirstTerm; /* all that the deposed leader knows of that */
+/* Whether the task had ended before the election. The deposed leader sees no later commits. */
+bit endedInFirstTerm;
 byte sinceElection;
 
-/* What the leader of each term knows. */
+/* The in-memory state of the two leaders, indexed by term. */
 bit given[2];
 byte holder[2] = NOBODY;
 byte wait[2] = FENCE;
 
-/* Each process, and its one message under way with the time that the lease will lack. */
+/*
+ * The state of the two processes. Each process has at most one message in flight. `age` is the time
+ * by which the lease that this message grants will be shortened.
+ */
 bit has[2], started[2], running[2];
-byte left[2]; /* until its code has ended: the lease, and then the grace period */
+/* The time until the task must have stopped: the rest of the lease plus the grace period. */
+byte left[2];
 mtype message[2] = none;
 byte age[2];
 
@@ -88,7 +96,8 @@ end:
   :: d_step { message[_pid] == heartbeat && term == 1 -> hear(0, _pid) }
   :: d_step { message[_pid] == answer || message[_pid] == assignment -> receive(_pid) }
   :: d_step { running[_pid] -> running[_pid] = 0; left[_pid] = 0 }
-  :: d_step { started[_pid] && !running[_pid] && !removed -> ended = 1 } /* its report */
+  /* The process reports that its task has ended. */
+  :: d_step { started[_pid] && !running[_pid] && !removed -> ended = 1 }
   od
 }
 
@@ -120,6 +129,7 @@ end:
   :: d_step { ended -> successor = 1 }
 #endif
   :: assert(works(0) + works(1) + successor <= 1)
-  :: assert(started[0] + started[1] <= 1) /* a token is used once */
+  /* The task, and therefore its fencing token, is started at most once. */
+  :: assert(started[0] + started[1] <= 1)
   od
 }
