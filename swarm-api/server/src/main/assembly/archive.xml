@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What a server needs to run a node, beside Java: swarm4j-server-VERSION.tar.gz. -->
+<!-- Builds swarm4j-server-VERSION.tar.gz, which contains everything that a server needs to run a node, except Java. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -50,7 +50,7 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <excludes>
-        <exclude>org.jspecify:jspecify</exclude> <!-- for the compiler only -->
+        <exclude>org.jspecify:jspecify</exclude> <!-- Needed only at compile time. -->
       </excludes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.jar</outputFileNameMapping>
       <fileMode>0644</fileMode>

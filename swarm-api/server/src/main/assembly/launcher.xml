@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  lib/swarm4j.jar has no classes: its manifest names the jars of this build. So jars that an earlier archive has left in
-  the same folder are never on the class path.
+  Builds lib/swarm4j.jar, which has no classes. Its manifest lists the jars of this build, so jars that an earlier
+  version has left in the same directory are never on the class path.
 -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
