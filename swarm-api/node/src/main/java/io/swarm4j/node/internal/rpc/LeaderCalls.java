@@ -47,7 +47,8 @@ public final class LeaderCalls implements AutoCloseable {
   private final Loop loop;
   private final Chance chance;
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
-  private final Set<Attempt<?, ?>> pausing = new LinkedHashSet<>(); // of the loop
+  // Accessed only on the loop.
+  private final Set<Attempt<?, ?>> pausing = new LinkedHashSet<>();
   // Accessed only on the loop.
   private final Map<Attempt<?, ?>, HostPort> asking = new LinkedHashMap<>();
   private volatile boolean closed;
