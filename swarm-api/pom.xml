@@ -82,7 +82,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- what the released version needs, which RollingUpgradeTest runs -->
+    <!-- RollingUpgradeTest runs released versions of Swarm4J, which need these libraries. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
@@ -93,14 +93,14 @@
       <artifactId>cron-utils</artifactId>
       <scope>test</scope>
       <exclusions>
-        <!-- in another version than ours -->
+        <!-- cron-utils depends on a different version of SLF4J than this project. -->
         <exclusion>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-api</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Versions 0.1.0 and 0.2.0, which tests run beside this one, have a gRPC of their own. -->
+    <!-- Tests also run versions 0.1.0 and 0.2.0, which use the ordinary grpc-java instead of the copy in Ratis. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
@@ -129,7 +129,10 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The parts have all classes. One left here by another build would hide theirs. -->
+            <!--
+              This module has no classes of its own. Classes left by an earlier build are deleted, because they would
+              hide those of the other modules.
+            -->
             <id>classes-of-its-own</id>
             <phase>initialize</phase>
             <goals>
@@ -240,9 +243,14 @@
                   <exclude>io.swarm4j.internal</exclude>
                   <exclude>io.swarm4j.*.internal</exclude>
                   <exclude>io.swarm4j.network.shaded</exclude>
-                  <!-- Only records of this project implement these, with a method for each of their components. -->
+                  <!--
+                    These generated interfaces gain a method with each record component. Only Swarm4J's own records
+                    implement them.
+                  -->
                   <exclude>io.swarm4j.*Builder$With#*()</exclude>
-                  <!-- New elements of an annotation, with defaults, which japicmp takes for abstract methods. -->
+                  <!--
+                    These new annotation elements have defaults, but japicmp reports them as new abstract methods.
+                  -->
                   <exclude>io.swarm4j.junit.SwarmTest#stack()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#awaitSeconds()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#images()</exclude>
@@ -258,13 +266,19 @@
                     <binaryCompatible>true</binaryCompatible>
                     <sourceCompatible>true</sourceCompatible>
                   </overrideCompatibilityChangeParameter>
-                  <!-- Reported of classes whose constructors were private before, too. A lost constructor is reported as such. -->
+                  <!--
+                    japicmp also reports this change for classes whose constructors were already private. The removal of
+                    a constructor is still reported separately.
+                  -->
                   <overrideCompatibilityChangeParameter>
                     <compatibilityChange>CLASS_NOW_NOT_EXTENDABLE</compatibilityChange>
                     <binaryCompatible>true</binaryCompatible>
                     <sourceCompatible>true</sourceCompatible>
                   </overrideCompatibilityChangeParameter>
-                  <!-- Reported of new records, which cannot be extended. A new method of an interface is reported there. -->
+                  <!--
+                    japicmp reports this change for new records, which cannot be extended. A method that is added to an
+                    interface is still reported for that interface.
+                  -->
                   <overrideCompatibilityChangeParameter>
                     <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
                     <binaryCompatible>true</binaryCompatible>
@@ -339,7 +353,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Maven Central wants these of every jar, also of one without classes. -->
+      <!-- Maven Central requires a sources jar and a Javadoc jar even for an artifact without classes. -->
       <id>release</id>
       <build>
         <plugins>

@@ -17,7 +17,10 @@
 
   <properties>
     <module.name>io.swarm4j.core</module.name>
-    <!-- Records that have grown since a release, and how many components they had: see FormerFactories. -->
+    <!--
+      Lists the records that have gained components since a release, each with the number of components that it had
+      then. The build step FormerFactories restores the builder factory methods with those signatures.
+    -->
     <former.factories>
       io.swarm4j.model.ClusterSpec:18
       io.swarm4j.model.JobPolicy:6
@@ -70,7 +73,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- io.swarm4j.testing, which the tests of the other modules use -->
+            <!-- Packages the test fixtures in io.swarm4j.testing for the tests of other modules. -->
             <id>test-support</id>
             <goals>
               <goal>test-jar</goal>

@@ -72,7 +72,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Netty's licence, and what Netty tells GraalVM's native-image, with the names that it has here -->
+        <!-- Adds Netty's licence and its GraalVM native-image hints to the jar. The hints get the relocated names. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -107,8 +107,8 @@
       </plugin>
       <plugin>
         <!--
-          Netty goes along under names of its own, so that it meets no other version in an application. Its native
-          libraries are found by the prefix that its packages have.
+          Shades and relocates Netty, so that it cannot conflict with an application's version. Netty's native libraries
+          are renamed too, because Netty derives their names from the prefix of its packages.
         -->
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -136,7 +136,10 @@
               </relocations>
               <filters>
                 <filter>
-                  <!-- The rest is TLS for the most part, a sixth of the jar. -->
+                  <!--
+                    Only the timeout handlers are needed. The rest is mostly TLS support, and would be a sixth of the
+                    jar.
+                  -->
                   <artifact>io.netty:netty-handler</artifact>
                   <includes>
                     <include>io/netty/handler/timeout/**</include>

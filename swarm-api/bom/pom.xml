@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The bill of materials for users: it manages the versions of this project's own modules and nothing else. Hence no
-  parent: an import would force the parent's third-party versions on the importing project.
+  The bill of materials that users import. It manages only the versions of Swarm4J's own modules. It has no parent,
+  because importing it would otherwise force the parent's third-party versions on the user's project.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -125,7 +125,9 @@
   <build>
     <plugins>
       <plugin>
-        <!-- So that spotless:apply runs on the whole reactor; there is nothing to format here. -->
+        <!--
+          This module has nothing to format. The plugin is declared so that spotless:apply works on the whole reactor.
+        -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>

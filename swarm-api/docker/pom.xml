@@ -41,7 +41,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For docker-java, in the versions that are tested here -->
+    <!-- These are dependencies of docker-java. They are declared here so that users get the tested versions. -->
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
@@ -66,7 +66,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Fixtures that the tests of other modules use. -->
+        <!-- Packages the test fixtures for the tests of other modules. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -53,7 +53,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Fixtures that the tests of other modules use. -->
+        <!-- Packages the test fixtures for the tests of other modules. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

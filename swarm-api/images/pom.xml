@@ -25,7 +25,7 @@
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-programs</artifactId>
       <exclusions>
-        <!-- It is inside that jar, which a build of all modules does not know. -->
+        <!-- Byte Buddy is shaded into swarm-programs, but a reactor build would still add the original jar. -->
         <exclusion>
           <groupId>net.bytebuddy</groupId>
           <artifactId>byte-buddy</artifactId>

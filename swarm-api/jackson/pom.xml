@@ -25,7 +25,7 @@
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-embedded</artifactId>
     </dependency>
-    <!-- the application has one of them, or both -->
+    <!-- Both are optional, because the application provides Jackson 2, Jackson 3 or both. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

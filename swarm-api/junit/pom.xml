@@ -25,7 +25,7 @@
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-embedded</artifactId>
     </dependency>
-    <!-- only where users bring JUnit themselves -->
+    <!-- JUnit is optional, because users provide their own version. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

@@ -29,7 +29,7 @@
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-raft</artifactId>
     </dependency>
-    <!-- The gRPC and Netty that the log brings along, so that a node has them once. -->
+    <!-- Nodes communicate through the shaded gRPC and Netty that Ratis already needs, which avoids a second copy. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-thirdparty-misc</artifactId>
@@ -60,7 +60,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Fixtures that the tests of other modules use. -->
+        <!-- Packages the test fixtures for the tests of other modules. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -45,7 +45,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Byte Buddy goes along under names of its own: a program on the same class path keeps its version. -->
+        <!-- Shades and relocates Byte Buddy, so that a program on the same class path can use its own version. -->
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>

@@ -33,7 +33,7 @@
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-programs</artifactId>
       <exclusions>
-        <!-- It is inside that jar, which a build of all modules does not know. -->
+        <!-- Byte Buddy is shaded into swarm-programs, but a reactor build would still add the original jar. -->
         <exclusion>
           <groupId>net.bytebuddy</groupId>
           <artifactId>byte-buddy</artifactId>
@@ -81,7 +81,9 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The log of the archive, not of other users of this module. -->
+        <!--
+          Copies the logging backend for the archive. It is not a dependency, so users of this module do not inherit it.
+        -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -145,7 +147,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The smoke test of the archive: it unpacks, and its launcher jar finds the libraries that it names. -->
+        <!-- Checks that the archive can be unpacked, and that its launcher jar finds the libraries in its manifest. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -180,7 +182,10 @@
 
   <profiles>
     <profile>
-      <!-- An archive of a container image, made of what the machine has; takes half a minute, and needs Linux. -->
+      <!--
+        Builds a container image archive from this machine's JDK and libraries. This needs Linux and takes half a
+        minute.
+      -->
       <id>image</id>
       <build>
         <plugins>
@@ -212,7 +217,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A Debian package; needs dpkg-deb. -->
+      <!-- Builds the Debian package. This needs dpkg-deb. -->
       <id>deb</id>
       <build>
         <plugins>

@@ -40,7 +40,7 @@
       <artifactId>swarm-micrometer</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The application brings its own versions. -->
+    <!-- Spring Boot and Jackson are optional, because the application provides its own versions. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
@@ -56,7 +56,7 @@
       <artifactId>jackson-databind</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Health indicators are of one type in Boot 3, and of another in Boot 4. -->
+    <!-- Spring Boot 3 and 4 have different health indicator types, so this module compiles against both. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>
