@@ -16,17 +16,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives routes the swarm of their node, or refuses with Docker's error if it is no manager or no
- * member. That swarm is confined to one scope: a tenant's, or else the default scope.
+ * Gives route handlers access to the node's swarm, and throws Docker's error if the node is not a
+ * member or not a manager. The returned swarm is always confined to one scope: a tenant's scope, or
+ * otherwise the default scope.
  *
- * @param seat the node that is asked
- * @param strict whether a node that is not a manager refuses, as Docker does, what it could have a
- *     manager do
- * @param engine the node's container engine, which answers what is not the swarm's; null if there
- *     is none
- * @param containers finds the containers of tasks by their ids; null where they are few enough to
- *     be searched
- * @param namesCallers whether each request comes from a caller with a name
+ * @param seat the node that serves the requests
+ * @param strict whether a worker rejects manager-only requests, as Docker does, even if it could
+ *     have a manager carry them out
+ * @param engine the node's container engine, which handles requests that do not concern the swarm,
+ *     or null if there is none
+ * @param containers the index of tasks by container id, or null if there are few enough tasks to
+ *     scan
+ * @param namesCallers whether every request comes from an authenticated caller with a name
  */
 public record Access(
     NodeSeat seat,
@@ -35,46 +36,65 @@ public record Access(
     @Nullable PerSwarm<ContainerIndex> containers,
     boolean namesCallers) {
 
-  /** The host that reaches all scopes, behind any API of the operator. */
+  /**
+   * Returns the internal host behind an operator's {@code Swarm}, which has access to all scopes.
+   */
   public static Host host(Swarm operator) {
     return ((ScopesApi) operator.scopes()).host();
   }
 
-  /** The API whose view has all scopes, for any API of the operator. */
-  @SuppressWarnings("deprecation") // deprecated for users only
+  /**
+   * Returns a {@code Swarm} that sees all scopes, given an operator's {@code Swarm} that may be
+   * confined to the default scope.
+   */
+  @SuppressWarnings("deprecation") // The method is deprecated only for external users.
   public static Swarm allScopes(Swarm operator) {
     return Swarm.on(host(operator));
   }
 
-  /** Whether it serves callers to whom the nodes are closed. */
+  /**
+   * Returns whether the requests come from callers who are confined to a scope and have no access
+   * to the nodes.
+   */
   public boolean isTenant() {
     return seat instanceof ScopeSeat;
   }
 
-  /** On whose behalf the current request reaches into a task. */
+  /** Returns the name under which an exec or attach of the current request is recorded. */
   public String actor() {
     return namesCallers ? Actor.current() : "engine api";
   }
 
-  /** The swarm; null where {@link #member} would refuse. */
+  /**
+   * Returns the node's swarm, or null if the node is not in a swarm, is locked, or is a worker
+   * without access to the swarm's state.
+   */
   public @Nullable Swarm joined() {
     Swarm swarm = seat.swarm();
     return swarm == null ? null : confined(swarm);
   }
 
-  /** An operator's commands go by names and labels, and must not take what tenants have. */
+  /**
+   * Confines an operator's swarm to the default scope. Docker commands select objects by name and
+   * label, so they must not match the objects of tenants.
+   */
   private static Swarm confined(Swarm swarm) {
     return swarm.scope().isEmpty() ? swarm.scopes().open(Scope.DEFAULT) : swarm;
   }
 
-  /** The networks of its scope that the node knows by itself. */
+  /** Returns the networks of the caller's scope that the node knows locally. */
   public List<Network> networks() {
     return isTenant()
         ? seat.networks()
         : seat.networks().stream().filter(network -> network.scope().isEmpty()).toList();
   }
 
-  /** The swarm, for what managers do. */
+  /**
+   * Returns the swarm for a request that Docker allows only on managers.
+   *
+   * @throws ApiException 503 if the node has no access to the swarm's state, or is a worker in
+   *     strict mode
+   */
   public Swarm swarm() {
     Swarm swarm = member();
     if (strict && !seat.isManager()) {
@@ -83,33 +103,47 @@ public record Access(
     return swarm;
   }
 
-  /** The swarm, for what every member does. */
+  /**
+   * Returns the swarm for a request that Docker also allows on workers.
+   *
+   * @throws ApiException 503 if the node has no access to the swarm's state
+   */
   public Swarm member() {
     return member(seat);
   }
 
-  /** The swarm as far as this node knows it by itself: on a worker, its own tasks. */
+  /**
+   * Returns the part of the swarm that this node knows locally. A worker without access to the
+   * swarm's state knows only its own tasks.
+   */
   public Swarm local() {
     return local(seat);
   }
 
-  /** The same for a node. */
+  /** Returns the part of the swarm that the given node knows locally, confined to one scope. */
   static Swarm local(NodeSeat seat) {
     Swarm local = seat.standing() == NodeSeat.Standing.ACTIVE ? seat.local() : null;
     return local == null ? member(seat) : confined(local);
   }
 
-  /** Whether the node is a worker that has no way to the swarm's state. */
+  /** Returns whether the node is a worker without access to the swarm's state. */
   public boolean isCutOff() {
     return seat.standing() == NodeSeat.Standing.ACTIVE && seat.swarm() == null;
   }
 
-  /** Whether a reference is a name as it is written, or the beginning of an id. */
+  /**
+   * Returns whether a client's reference equals an object's name exactly, or is a prefix of its id.
+   */
   public static boolean isMeant(String reference, String name, Id id) {
     return reference.equals(name) || id.toString().startsWith(reference);
   }
 
-  /** The swarm of a node. */
+  /**
+   * Returns the swarm of the given node, confined to one scope.
+   *
+   * @throws ApiException 503 if the node is locked, is not in a swarm, or is a worker without
+   *     access to the swarm's state
+   */
   static Swarm member(NodeSeat seat) {
     Swarm swarm = seat.swarm();
     NodeSeat.Standing standing = seat.standing();
@@ -120,7 +154,7 @@ public record Access(
               + " swarm unlock\" to unlock it.");
     }
     if (swarm == null && standing == NodeSeat.Standing.ACTIVE) {
-      throw workersCanNot(); // a worker that has no way to the state
+      throw workersCanNot(); // The node is a worker without access to the swarm's state.
     }
     if (swarm == null || standing == NodeSeat.Standing.INACTIVE) {
       throw new ApiException(
@@ -139,17 +173,23 @@ public record Access(
             + " manager.");
   }
 
-  /** The newest version of the Engine API that all who answer know, once they have been asked. */
+  /**
+   * Returns the newest API version that both this server and the node's container engine support.
+   * The engine is queried first if its version is not known.
+   */
   public CompletionStage<ApiVersion> newest() {
     return engine == null ? CompletableFuture.completedFuture(ApiVersion.NEWEST) : engine.newest();
   }
 
-  /** The same, as far as it is known by now. */
+  /**
+   * Returns the newest API version that both this server and the node's container engine are known
+   * to support, without querying the engine.
+   */
   public ApiVersion newestHeard() {
     return engine == null ? ApiVersion.NEWEST : engine.newestHeard();
   }
 
-  /** Whether the node is in no swarm, and therefore has none of its objects. */
+  /** Returns whether the node is not part of any swarm. */
   public boolean isAlone() {
     return seat.standing() == NodeSeat.Standing.INACTIVE;
   }
@@ -159,9 +199,10 @@ public record Access(
   }
 
   /**
-   * Whether the few characters with which an id of the swarm begins may mean something of the
-   * node's engine, which comes first: {@code db} is a name more often than the beginning of an id.
-   * Asks the engine then, and blocks for a second at most.
+   * Returns whether a short reference, which matches the id prefix of a swarm object, may instead
+   * identify an object of the node's container engine. The engine's object takes precedence,
+   * because a reference such as {@code db} is more likely a name than an id prefix. This method may
+   * query the engine, and then blocks for up to one second.
    */
   public boolean mayMeanEngines(String kind, String reference) {
     return engine != null

@@ -20,27 +20,33 @@ public final class Answers {
     return Response.of(status, "application/json", Json.bytes(tree));
   }
 
-  /** An array of objects that may be large; {@code form} is called later, on any thread. */
+  /**
+   * Returns a JSON array response that is streamed if it is large. {@code form} converts each item,
+   * and may be called later on any thread.
+   */
   public static <T> Response list(List<T> items, Function<T, ? extends JsonNode> form) {
     return texts(items, item -> Json.bytes(form.apply(item)));
   }
 
-  /** The same for elements that are text already, with a line end. */
+  /**
+   * Returns a JSON array response that is streamed if it is large. {@code form} serializes each
+   * item as JSON that ends with a newline.
+   */
   public static <T> Response texts(List<T> items, Function<T, byte[]> form) {
     return JsonArrayStream.of(items, form);
   }
 
-  /** Lines for people. */
+  /** Returns a plain-text response with status 200, and appends a newline to the text. */
   public static Response text(String text) {
     return Response.of(200, "text/plain; charset=utf-8", (text + "\n").getBytes(UTF_8));
   }
 
-  /** Done, nothing to say; an empty 200. */
+  /** Returns an empty response with status 200. */
   public static Response done() {
     return Response.empty(200);
   }
 
-  /** Done, nothing to say; 204. */
+  /** Returns an empty response with status 204. */
   public static Response noContent() {
     return Response.empty(204);
   }

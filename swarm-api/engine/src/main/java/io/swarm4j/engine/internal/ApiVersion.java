@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version of the Engine API, such as 1.41.
+ * A version of the Docker Engine API, such as 1.41.
  *
- * @param implied whether the request named none. It then gets the additions of all versions, and
- *     still what those after {@link #BEFORE_REMOVALS} have removed, so that its program keeps
- *     working.
+ * @param implied whether the request's path had no version. Such a request gets the features of all
+ *     versions, and also keeps the fields that versions after {@link #BEFORE_REMOVALS} have
+ *     removed, so that existing clients keep working.
  */
 public record ApiVersion(int major, int minor, boolean implied) implements Comparable<ApiVersion> {
   public static final ApiVersion OLDEST = new ApiVersion(1, 24);
@@ -23,22 +23,31 @@ public record ApiVersion(int major, int minor, boolean implied) implements Compa
     this(major, minor, false);
   }
 
-  /** The same version for a request that names none. */
+  /** Returns this version marked as implied, for a request whose path has no version. */
   public ApiVersion asImplied() {
     return new ApiVersion(major, minor, true);
   }
 
-  /** Whether a request gets what version 1.{@code since} has added to the swarm's own routes. */
+  /**
+   * Returns whether the request gets the features that API version 1.{@code since} added. A request
+   * without a version gets all features.
+   */
   public boolean hasAdditionsOf(int since) {
     return implied || isAtLeast(1, since);
   }
 
-  /** Whether a request goes without what version 1.{@code since} has removed. */
+  /**
+   * Returns whether the response must omit the fields that API version 1.{@code since} removed. A
+   * request without a version keeps these fields.
+   */
   public boolean hasRemovalsOf(int since) {
     return !implied && isAtLeast(1, since);
   }
 
-  /** The version that a request's path begins with, null if it has none. */
+  /**
+   * Returns the version in the first segment of a request's path, or null if the path has no
+   * version.
+   */
   public static @Nullable ApiVersion of(Request request) {
     if (request.segments().isEmpty()) {
       return null;
@@ -46,7 +55,7 @@ public record ApiVersion(int major, int minor, boolean implied) implements Compa
     return parse(request.segments().get(0));
   }
 
-  /** Reads a text such as {@code v1.41}; null if it is none. */
+  /** Parses a version such as {@code v1.41}, or returns null if the text is not a version. */
   public static @Nullable ApiVersion parse(String text) {
     Matcher segment = SEGMENT.matcher(text);
     return segment.matches()

@@ -9,23 +9,27 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * An HTTP request that was matched to its route.
+ * An HTTP request that has been matched to a route.
  *
- * @param request the request
- * @param version the version that the client speaks
- * @param variables parts of the path by the names that the route gives them
- * @param caller on whose behalf it is made; empty for the program itself
+ * @param request the request, without the version prefix of its path
+ * @param version the API version that the client uses
+ * @param variables the values of the route's path variables, by name
+ * @param caller the name of the client on whose behalf the request runs, or an empty string for the
+ *     application itself
  */
 public record Call(
     Request request, ApiVersion version, Map<String, String> variables, String caller) {
   private static final String VERSION = "version";
 
-  /** The same call with a changed request. */
+  /** Returns a copy of this call with another request. */
   public Call with(Request changed) {
     return new Call(changed, version, variables, caller);
   }
 
-  /** Asks the swarm in the caller's name, on whichever thread a handler has continued. */
+  /**
+   * Runs work on behalf of this call's client. A handler that continues on another thread needs
+   * this method, because the caller's name is thread-local.
+   */
   public <T> T asCaller(Supplier<T> work) {
     return Actor.as(caller, work);
   }
@@ -42,7 +46,7 @@ public record Call(
     return request.query();
   }
 
-  /** The body as a JSON object. */
+  /** Parses the request body as a JSON object. */
   public Fields body() {
     String type = request.header("Content-Type");
     if (request.body().length > 0 && (type == null || !type.startsWith("application/json"))) {
@@ -54,12 +58,17 @@ public record Call(
     }
     Fields fields = Json.read(request.body());
     if (!query().get(VERSION, "").isEmpty()) {
-      fields.skip(VERSION); // dockerode repeats the query in the body
+      fields.skip(VERSION); // The dockerode client repeats the query parameters in the body.
     }
     return fields;
   }
 
-  /** The version of the object that the client has seen, as updates must give it. */
+  /**
+   * Returns the {@code version} query parameter, which an update must send for optimistic
+   * concurrency control.
+   *
+   * @param kind the kind of object being updated, for the error message
+   */
   public long objectVersion(String kind) {
     String text = query().get(VERSION, "");
     try {
@@ -71,9 +80,9 @@ public record Call(
   }
 
   /**
-   * A whole number of the query, 0 if it is absent.
+   * Returns an integer query parameter, or 0 if the parameter is absent.
    *
-   * @throws ApiException 400 if it is none
+   * @throws ApiException 400 if the value is not an integer
    */
   public long count(String parameter) {
     String text = query().get(parameter, "");

@@ -72,10 +72,11 @@ public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener 
   }
 
   /**
-   * The tasks whose containers have ids that begin with a text; one whose id it is comes first.
+   * Returns the tasks whose container id starts with the prefix, ordered by container id, so an
+   * exact match comes first.
    *
-   * @param view the state that is looked at: one that the index has not caught up with yet is
-   *     searched as a whole
+   * @param view the state to search. If the index has not caught up with this view yet, all tasks
+   *     of the view are scanned.
    */
   synchronized List<Task> startingWith(String prefix, View view) {
     if (revision < view.revision()) {
@@ -94,7 +95,10 @@ public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener 
     return found;
   }
 
-  /** The same without an index. */
+  /**
+   * Scans all tasks of a view for container ids that start with the prefix, and returns the matches
+   * ordered by container id.
+   */
   static List<Task> search(String prefix, View view) {
     return view.tasks().stream()
         .filter(task -> Digests.containerIdStartsWith(task, prefix))

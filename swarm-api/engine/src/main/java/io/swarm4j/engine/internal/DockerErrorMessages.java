@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Docker's own error messages for the faults that it knows, because scripts match them. Others are
- * told in ours, with place, value and remedy.
+ * Translates validation faults to Docker's exact error messages, because scripts match on those
+ * messages. A fault that Docker does not have keeps this library's message, which names the field,
+ * the value and the remedy.
  */
 final class DockerErrorMessages {
   private static final int MAX_NAME_LENGTH = 63;
@@ -81,26 +82,31 @@ final class DockerErrorMessages {
           text(
               "ServiceSpec\\.task\\.container\\.configs",
               fault -> isUnknown(fault) ? "config not found: " + fault.value() : afterColon(fault)),
-          text("NetworkSpec\\.(encrypted|ipv6)", Fault::toString), // with the kernel's words
-          // Docker has no words for these, and the remedy alone would not name the place.
+          // Docker has no messages for the next two entries, so the whole fault is shown. A network
+          // fault may quote the kernel's error, and for the others the remedy alone would not name
+          // the field.
+          text("NetworkSpec\\.(encrypted|ipv6)", Fault::toString),
           text("(Labels|Affinity|Dependency|TopologyLimit|SoftConstraint)\\b.*", Fault::toString),
           text(".*", DockerErrorMessages::afterColon));
 
   private DockerErrorMessages() {}
 
-  /** A kind of fault, by its path, and its text. */
+  /** Maps the faults whose field path matches a pattern to an error message. */
   private record Text(Pattern path, Function<Fault, String> text) {}
 
   private static Text text(String path, Function<Fault, String> text) {
     return new Text(Pattern.compile(path), text);
   }
 
-  /** Whether Docker answers with an internal error, since it gave the fault no code. */
+  /**
+   * Returns whether all faults are malformed placement constraints. Docker gives these errors no
+   * gRPC code, so it reports them with status 500.
+   */
   static boolean isUncoded(InvalidSpecException invalid) {
     return invalid.faults().stream().allMatch(DockerErrorMessages::isConstraint);
   }
 
-  /** Whether all that is wrong is that there is a network for published ports already. */
+  /** Returns whether the only fault is that the swarm already has an ingress network. */
   static boolean isSecondIngress(InvalidSpecException invalid) {
     return invalid.faults().stream()
         .allMatch(
@@ -112,7 +118,10 @@ final class DockerErrorMessages {
     return fault.path().startsWith("constraints[") || fault.path().startsWith("Constraint");
   }
 
-  /** All faults of a spec. */
+  /**
+   * Returns one error message for all faults of an invalid spec, using Docker's wording where
+   * Docker has one.
+   */
   static String of(InvalidSpecException invalid) {
     return invalid.faults().stream()
         .map(DockerErrorMessages::of)
@@ -132,7 +141,9 @@ final class DockerErrorMessages {
     throw new IllegalStateException("the last entry fits all paths");
   }
 
-  /** All faults of a request that is not as the API defines it. */
+  /**
+   * Returns one error message for all faults of a request that does not conform to the Engine API.
+   */
   static String malformed(InvalidSpecException malformed) {
     return malformed.faults().stream()
         .map(DockerErrorMessages::malformed)
@@ -180,7 +191,7 @@ final class DockerErrorMessages {
 
   private static String name(Fault fault) {
     if (fault.code() == Fault.Code.UNSUPPORTED) {
-      return afterColon(fault); // a service cannot get another name
+      return afterColon(fault); // The request tried to rename a service.
     } else if (fault.value().isEmpty()) {
       return "meta: name must be provided";
     }
@@ -189,7 +200,10 @@ final class DockerErrorMessages {
         : "name must be valid as a DNS name component";
   }
 
-  /** The size of the data is wrong, or else the template that it is. */
+  /**
+   * Returns the message for invalid secret or config data, which has either an invalid size or a
+   * malformed template.
+   */
   private static String data(String kind, int limit, Fault fault) {
     return fault.value().isEmpty() || fault.value().matches("\\d+ bytes")
         ? kind + " data must be larger than 0 and less than " + limit + " bytes"
@@ -202,7 +216,10 @@ final class DockerErrorMessages {
         : "ContainerSpec: \"" + fault.value() + "\" is not a valid repository/tag";
   }
 
-  /** Many remedies carry Docker's words after a colon; else our own text stands. */
+  /**
+   * Returns the part of {@link Fault#accepted} after its first colon, which is where many
+   * validators put Docker's message. Returns the whole fault if there is no colon.
+   */
   private static String afterColon(Fault fault) {
     int colon = fault.accepted().indexOf(": ");
     return colon < 0 ? fault.toString() : fault.accepted().substring(colon + 2);

@@ -14,7 +14,7 @@ import io.swarm4j.time.Time;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The backend of the Engine API for a node of an embedded swarm. */
+/** Adapts a node of an embedded swarm to the Engine API. */
 public record EmbeddedBackend(Swarm swarm, String hostname) implements NodeSeat {
 
   @Override

@@ -43,8 +43,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of the Engine API on one seat, with everything that they keep between requests. Two
- * endpoints share nothing. Thread-safe.
+ * The routes of the Engine API for one node or one tenant's scope, together with the state that the
+ * routes keep between requests, such as exec sessions and recent events. Endpoints share no state
+ * with each other. This class is thread-safe.
  */
 public final class Endpoint implements AutoCloseable {
   private final Access access;
@@ -55,10 +56,12 @@ public final class Endpoint implements AutoCloseable {
   private final Routes routes;
 
   /**
-   * An endpoint for operators. Watches nothing yet.
+   * Creates an endpoint for operators. The endpoint starts watching the swarm on {@link #prepare}
+   * or on the first request.
    *
-   * @param engine the node's container engine, which it does not close; null for none
-   * @param namesCallers whether each request comes from a caller with a name
+   * @param engine the node's container engine, or null if there is none. The endpoint does not
+   *     close the engine.
+   * @param namesCallers whether every request comes from an authenticated caller with a name
    */
   public Endpoint(
       NodeSeat seat, boolean strict, @Nullable LocalEngine engine, boolean namesCallers) {
@@ -68,7 +71,10 @@ public final class Endpoint implements AutoCloseable {
         EventHub::new);
   }
 
-  /** An endpoint for the callers of a scope. It has no watch of its own, and needs no closing. */
+  /**
+   * Creates an endpoint for the callers of one scope. The owner of {@code events} feeds it with
+   * changes, so the endpoint has no watch of its own and does not need to be closed.
+   */
   public Endpoint(ScopeSeat seat, EventHub events) {
     this(new Access(seat, false, null, null, true), swarm -> events);
   }
@@ -113,7 +119,7 @@ public final class Endpoint implements AutoCloseable {
     return routes;
   }
 
-  /** Begins to follow the swarm, if the node is in one. */
+  /** Starts watching the swarm, if the node is already in one. */
   public void prepare() {
     events.prepare();
     if (access.engine() != null) {
@@ -121,7 +127,7 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
-  /** Decides which requests go to the node's engine. */
+  /** Returns the outlet that selects the requests to proxy to the node's container engine. */
   public Outlet outlet(OriginGuard originGuard) {
     LocalEngine engine = access.engine();
     return engine == null ? Outlet.NONE : new EngineOutlet(access, engine, originGuard, sessions);
@@ -131,18 +137,20 @@ public final class Endpoint implements AutoCloseable {
     return access;
   }
 
-  /** The permission of each route, by its method and path. */
+  /** Returns the permission that each route requires, keyed by method and path. */
   public Map<String, Permission> permissions() {
     return routes.permissions();
   }
 
   /**
-   * Answers a request, whose path may begin with a version.
+   * Handles a request, whose path may begin with an API version such as {@code /v1.41}.
    *
-   * @param granted the most that its caller may do
+   * @param granted the highest permission that the caller has
    */
   public CompletionStage<Response> answer(Request request, Permission granted) {
-    events.prepare(); // so that what this request changes can be asked for later
+    // Start recording events first, so that a client can later query the events that this request
+    // causes.
+    events.prepare();
     String caller = Actor.current();
     ApiVersion version = ApiVersion.of(request);
     if (version == null) {
@@ -151,7 +159,8 @@ public final class Endpoint implements AutoCloseable {
           .thenCompose(newest -> routes.answer(request, newest.asImplied(), granted, caller));
     }
     Request plain = request.withoutFirstSegment();
-    if (plain.segments().equals(List.of("_ping"))) { // whether all who answer know that version
+    // A versioned ping checks that the node's container engine supports the version too.
+    if (plain.segments().equals(List.of("_ping"))) {
       return access
           .newest()
           .thenCompose(

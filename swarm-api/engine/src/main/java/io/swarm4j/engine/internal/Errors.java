@@ -19,7 +19,9 @@ public final class Errors {
 
   private Errors() {}
 
-  /** The answer that tells of a failure. */
+  /**
+   * Converts an exception to an error response with the status and message that Docker would send.
+   */
   public static Response response(Throwable failure) {
     Throwable cause = Waiting.cause(failure);
     if (cause instanceof ApiException refused) {
@@ -51,12 +53,14 @@ public final class Errors {
     return switch (conflict.kind()) {
       case EXISTS ->
           text.startsWith("network with name")
-              ? of(409, text) // Docker's engine finds this one itself
+              // Docker detects this conflict before the RPC, so its message has no RPC prefix.
+              ? of(409, text)
               : rpc(409, "AlreadyExists", text);
-      case OUT_OF_SEQUENCE -> rpc(500, "Unknown", "update out of sequence"); // clients compare it
+      // Clients match this exact text.
+      case OUT_OF_SEQUENCE -> rpc(500, "Unknown", "update out of sequence");
       case IN_USE ->
           text.startsWith("volume ")
-              ? of(409, text) // as Docker's engine answers
+              ? of(409, text) // Docker reports a volume in use without the RPC prefix.
               : rpc(
                   400,
                   text.startsWith("network ") ? "FailedPrecondition" : "InvalidArgument",
@@ -70,7 +74,10 @@ public final class Errors {
     return String.valueOf(failure.getMessage());
   }
 
-  /** What Docker's managers say reaches its clients with the code of their protocol. */
+  /**
+   * Returns an error response in the format in which Docker passes on the gRPC errors of its swarm
+   * managers.
+   */
   private static Response rpc(int status, String code, String text) {
     return of(status, "rpc error: code = " + code + " desc = " + text);
   }

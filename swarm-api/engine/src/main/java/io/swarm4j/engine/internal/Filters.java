@@ -10,7 +10,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** The {@code filters} of a list request: all keys must match, each by any of its values. */
+/**
+ * The {@code filters} parameter of a list request. An object must match every filter key, and it
+ * matches a key if it matches any of that key's values.
+ */
 public final class Filters {
   private final Map<String, Set<String>> values;
 
@@ -18,7 +21,10 @@ public final class Filters {
     this.values = values;
   }
 
-  /** Reads filters in either form of the API; a key that is not known is refused. */
+  /**
+   * Parses the {@code filters} parameter in either of its JSON formats, and rejects keys other than
+   * the {@code known} ones with status 400.
+   */
   static Filters parse(String text, String... known) {
     Map<String, Set<String>> values = FilterJson.read(text);
     for (String key : values.keySet()) {
@@ -37,20 +43,26 @@ public final class Filters {
     return values.containsKey(key);
   }
 
-  /** Whether there is no such filter, or one of its values satisfies {@code test}. */
+  /**
+   * Returns whether the filter with the given key is absent or empty, or has a value that satisfies
+   * {@code test}.
+   */
   public boolean any(String key, Predicate<String> test) {
     Set<String> wanted = values.get(key);
     return wanted == null || wanted.isEmpty() || wanted.stream().anyMatch(test);
   }
 
-  /** Whether one of the values of a key is the given one. */
+  /**
+   * Returns whether the filter with the given key is absent, or has a value that equals {@code
+   * value}.
+   */
   public boolean is(String key, String value) {
     return any(key, value::equals);
   }
 
   /**
-   * Whether one of the values of a key is the given one, or a regular expression that is found in
-   * it.
+   * Returns whether the filter with the given key is absent, or has a value that equals {@code
+   * value} or is a regular expression found in {@code value}.
    */
   public boolean matches(String key, String value) {
     return any(key, wanted -> wanted.equals(value) || isFoundIn(wanted, value));
@@ -60,11 +72,14 @@ public final class Filters {
     try {
       return Pattern.compile(expression).matcher(new Rationed(value, expression)).find();
     } catch (PatternSyntaxException malformed) {
-      return false; // as with Docker, where it fits nothing
+      return false; // As in Docker, a malformed regular expression matches nothing.
     }
   }
 
-  /** A text that ends a search which backtracks without end, and would hold a thread for hours. */
+  /**
+   * A character sequence that throws after a fixed number of reads. This stops a regular expression
+   * with catastrophic backtracking, which could otherwise occupy a thread for hours.
+   */
   private static final class Rationed implements CharSequence {
     private final String text;
     private final String expression;
@@ -100,9 +115,9 @@ public final class Filters {
   }
 
   /**
-   * Refuses values of a key that it can not have.
+   * Checks that all values of a filter satisfy a predicate.
    *
-   * @throws ApiException with the status and the words of Docker
+   * @throws ApiException 500 with Docker's message if a value is invalid
    */
   public void check(String key, Predicate<String> possible) {
     for (String value : get(key)) {
@@ -113,9 +128,9 @@ public final class Filters {
   }
 
   /**
-   * Refuses values of a key beside those that it can have.
+   * Checks that all values of a filter are among the {@code known} values.
    *
-   * @throws ApiException 400, as Docker's engine does
+   * @throws ApiException 400 if a value is unknown, as in Docker
    */
   public void allow(String key, Set<String> known) {
     for (String value : get(key)) {
@@ -131,7 +146,10 @@ public final class Filters {
     return any(key, wanted -> value.startsWith(wanted));
   }
 
-  /** Whether all wanted labels, {@code key} or {@code key=value}, are in one of the maps. */
+  /**
+   * Returns whether every value of a label filter, written as {@code key} or {@code key=value},
+   * matches a label in one of the maps.
+   */
   @SafeVarargs
   public final boolean labels(String key, Map<String, String>... labels) {
     Collection<String> wanted = get(key);
@@ -146,7 +164,7 @@ public final class Filters {
         : wanted.substring(equals + 1).equals(labels.get(wanted.substring(0, equals)));
   }
 
-  /** A filter that is true or false; {@code fallback} if absent. */
+  /** Returns the value of a boolean filter, or {@code fallback} if the filter is absent. */
   public boolean truth(String key, boolean fallback) {
     Set<String> given = get(key);
     if (given.isEmpty()) {

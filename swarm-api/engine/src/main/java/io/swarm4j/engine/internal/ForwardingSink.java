@@ -3,7 +3,10 @@ package io.swarm4j.engine.internal;
 import io.swarm4j.engine.http.Sink;
 import java.time.Duration;
 
-/** Passes each call on to another sink. */
+/**
+ * A sink that delegates every call to another sink. Subclasses override the methods that they need
+ * to change.
+ */
 public abstract class ForwardingSink implements Sink {
   private final Sink sink;
 

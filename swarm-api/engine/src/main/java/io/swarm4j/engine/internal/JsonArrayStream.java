@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A JSON array that is written as fast as its client takes it. A list can be much larger than the
- * state, because each task repeats its service's spec.
+ * Streams a JSON array only as fast as the client reads it. A list response can be much larger than
+ * the swarm's state, because each task repeats the spec of its service.
  */
 final class JsonArrayStream<T> {
   private static final Logger LOG = LoggerFactory.getLogger(JsonArrayStream.class);
@@ -32,9 +32,10 @@ final class JsonArrayStream<T> {
   }
 
   /**
-   * A short array is answered in whole. A long one begins anew once there is room for it.
+   * Returns a complete response if the array fits in one chunk. Otherwise, returns a streamed
+   * response that serializes the items again from the start, once the client is ready.
    *
-   * @param form the text of an element, with a line end
+   * @param form serializes an item as JSON that ends with a newline
    */
   static <T> Response of(List<T> items, Function<T, byte[]> form) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -52,7 +53,10 @@ final class JsonArrayStream<T> {
     sink.whenReady(() -> send(sink));
   }
 
-  /** Adds elements up to the size of a chunk; returns a large one that follows on them. */
+  /**
+   * Appends elements to the chunk until the chunk is full. An element that is larger than a chunk
+   * is returned instead, and the caller must write it after the chunk. Returns null otherwise.
+   */
   private byte @Nullable [] fill(ByteArrayOutputStream chunk) {
     if (!begun && !rest.hasNext()) {
       chunk.write('[');

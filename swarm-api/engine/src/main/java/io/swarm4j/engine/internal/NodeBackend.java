@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The backend of the Engine API for a node that is a process of its own. */
+/** Adapts a {@link SwarmNode}, which runs as its own process, to the Engine API. */
 public record NodeBackend(SwarmNode node) implements NodeSeat {
 
   @Override
@@ -38,7 +38,10 @@ public record NodeBackend(SwarmNode node) implements NodeSeat {
         : node.isLocked() ? Standing.LOCKED : Standing.INACTIVE;
   }
 
-  /** Null on a worker, too: it does not know the swarm's state. */
+  /**
+   * Returns the swarm, or null if the node is not a member or is a worker, which has no copy of the
+   * swarm's state.
+   */
   @Override
   public @Nullable Swarm swarm() {
     try {

@@ -6,22 +6,26 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Protects against cross-site request forgery and DNS rebinding: refuses changes from pages of
- * another origin, and requests under a foreign host name.
+ * Protects against cross-site request forgery and DNS rebinding. Requests from web pages of another
+ * origin, and requests for an unknown host name, are rejected with status 403.
  */
 public final class OriginGuard {
   private static final Pattern ADDRESS =
       Pattern.compile("(\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-fA-F:.%]+])(:\\d+)?");
 
   /**
-   * Names that mean this machine wherever they are looked up, and those that docker clients send.
+   * The host names that are always allowed: {@code localhost} and its subdomains, which always
+   * resolve to this machine, and {@code docker}, which Docker clients send.
    */
   private static final Pattern OWN_NAME =
       Pattern.compile("(localhost|.*\\.localhost|docker)(:\\d+)?");
 
   private final java.util.Set<String> names;
 
-  /** Lets requests in that name one of the given hosts, this machine, or an address. */
+  /**
+   * Creates a guard that allows the given host names, in addition to IP addresses and {@code
+   * localhost}.
+   */
   public OriginGuard(java.util.Set<String> names) {
     this.names = names;
   }
@@ -34,7 +38,7 @@ public final class OriginGuard {
             || ADDRESS.matcher(wanted).matches()
             || OWN_NAME.matcher(wanted).matches()
             || names.contains(wanted.replaceFirst(":\\d+$", ""))
-            || wanted.contains("/") // the path of a unix socket, as older clients send it
+            || wanted.contains("/") // Older clients send the path of the Unix socket as the host.
             || wanted.contains("%2f");
     if (!known) {
       throw new ApiException(

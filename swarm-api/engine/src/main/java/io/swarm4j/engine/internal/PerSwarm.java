@@ -7,8 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of one value for the swarm that an endpoint's node is in; it is rebuilt when the node
- * joins another swarm or becomes a manager again. Thread-safe.
+ * Lazily creates and caches one resource for the swarm that a node currently belongs to. The
+ * resource is closed and recreated when the node joins another swarm or becomes a manager again.
+ * This class is thread-safe.
  */
 public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   private final NodeSeat seat;
@@ -22,9 +23,10 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   }
 
   /**
-   * Keeps nothing yet.
+   * Creates an empty cache.
    *
-   * @param onWorkers whether a worker's own tasks will do where it does not know the whole swarm
+   * @param onWorkers whether a worker without access to the swarm's state creates the resource from
+   *     its local view, which has only its own tasks
    */
   public PerSwarm(NodeSeat seat, boolean onWorkers, Function<Swarm, T> maker) {
     this.seat = seat;
@@ -33,9 +35,9 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   }
 
   /**
-   * The one for the node's current swarm.
+   * Returns the resource for the node's current swarm, and creates the resource if necessary.
    *
-   * @throws ApiException if it is in none, or can not read it
+   * @throws ApiException if the node is not in a swarm, or cannot read the swarm's state
    */
   public synchronized T get() {
     Swarm swarm = onWorkers && seat.swarm() == null ? Access.local(seat) : Access.member(seat);
@@ -49,7 +51,7 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
     return known;
   }
 
-  /** Makes it at once, if the node is in a swarm by now. */
+  /** Creates the resource eagerly, if the node is already in a swarm. */
   public void prepare() {
     if (seat.standing() == NodeSeat.Standing.ACTIVE && (onWorkers || seat.swarm() != null)) {
       get();

@@ -3,24 +3,25 @@ package io.swarm4j.engine.internal;
 import io.swarm4j.engine.http.Request;
 import java.util.Locale;
 
-/** Who may use a route. A caller who has one of these also has those before it. */
+/** The permission that a route requires. Each permission includes the ones declared before it. */
 public enum Permission {
-  /** Every caller of a scope. */
+  /** Allows listing and inspecting objects. Every caller of a scope has this permission. */
   READ,
-  /** Callers who may change what runs in their scope. */
+  /** Allows creating, changing and removing the workloads of the caller's scope. */
   DEPLOY,
-  /** Callers who may also enter the tasks of their scope, and give up its data. */
+  /** Allows exec and attach in the tasks of the caller's scope, and the removal of its volumes. */
   ADMINISTER,
-  /** The swarm's operators; closed to tenants. */
+  /** Allows managing the whole swarm. Tenants never have this permission. */
   OPERATOR;
 
-  /** Refuses a caller who has less than this. */
+  /** Rejects the request with status 403 unless the granted permission includes this permission. */
   void require(Permission granted, Request request) {
     if (granted.compareTo(this) >= 0) {
       return;
     }
     String asked = request.method() + " " + request.path();
-    // After "not supported", `docker inspect NAME` tries the next kind of object.
+    // The words "not supported" make `docker inspect NAME` try the next kind of object instead of
+    // failing.
     throw new ApiException(
         403,
         this == OPERATOR

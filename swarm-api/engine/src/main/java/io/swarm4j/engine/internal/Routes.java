@@ -21,29 +21,36 @@ public final class Routes {
   private final Function<Request, @Nullable ApiException> refusals;
 
   /**
-   * Without any routes yet.
+   * Creates an empty routing table.
    *
-   * @param refusals says why a request has none; null where nothing more is to be said
+   * @param refusals returns a specific error for a request that matches no route, or null to use
+   *     the generic 404 or 405
    */
   public Routes(Function<Request, @Nullable ApiException> refusals) {
     this.refusals = refusals;
   }
 
-  /** Answers a request at once. */
+  /** A route handler that returns its response synchronously. */
   @FunctionalInterface
   public interface Handler extends Function<Call, Response> {}
 
-  /** Answers a request once the swarm has done what it asks for. */
+  /**
+   * A route handler that returns its response asynchronously, for example after the swarm has
+   * committed a change.
+   */
   @FunctionalInterface
   public interface AsyncHandler extends Function<Call, CompletionStage<Response>> {}
 
-  /** A handler, its method, a path such as {@code /services/{id}/update}, and who may use it. */
+  /**
+   * An entry of the routing table: an HTTP method, a path pattern such as {@code
+   * /services/{id}/update}, the required permission, and the handler.
+   */
   private record Route(
       String method, List<String> path, Permission permission, AsyncHandler handler) {
 
     @Nullable Map<String, String> match(Request request) {
       List<String> given = request.segments();
-      // The last variable of a path may hold slashes, as references to images do.
+      // The variable {name...} can span several segments, because image references contain slashes.
       boolean open = path.size() > 1 && path.get(1).equals("{name...}");
       if (open ? given.size() < path.size() : given.size() != path.size()) {
         return null;
@@ -83,7 +90,10 @@ public final class Routes {
     return this;
   }
 
-  /** The permission of each route, by its method and path, such as {@code GET /services/{id}}. */
+  /**
+   * Returns the permission that each route requires, keyed by method and path, such as {@code GET
+   * /services/{id}}.
+   */
   public Map<String, Permission> permissions() {
     Map<String, Permission> all = new LinkedHashMap<>();
     routes.forEach(
@@ -92,9 +102,11 @@ public final class Routes {
   }
 
   /**
-   * Finds the handler of a request and runs it; 404 or 405 if there is none.
+   * Finds the route that matches a request, and runs its handler on behalf of the caller.
    *
-   * @param granted the most that the caller may do; 403 if the route needs more
+   * @param granted the highest permission that the caller has
+   * @throws ApiException 403 if the route requires a higher permission. If no route matches, the
+   *     status is normally 404 or 405.
    */
   public CompletionStage<Response> answer(
       Request request, ApiVersion version, Permission granted, String caller) {

@@ -8,11 +8,17 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
 
-/** {@code ServiceStatus} of the Engine API. */
+/**
+ * Computes the Engine API's {@code ServiceStatus}, which has the running, desired and completed
+ * task counts of a service.
+ */
 public final class ServiceCounts {
   private ServiceCounts() {}
 
-  /** As Docker counts: tasks of a lost node that are to end still run. */
+  /**
+   * Counts the tasks of a service as Docker does. A task on a lost node counts as running while its
+   * last reported state is running, even if the task should shut down.
+   */
   public static ObjectNode of(Service service, View view) {
     int running = 0;
     int desired = 0;
@@ -31,7 +37,8 @@ public final class ServiceCounts {
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       desired = replicated.replicas();
     } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
-      desired = job.maxConcurrent(); // also once it is over
+      // The desired count stays at this value even after the job has completed.
+      desired = job.maxConcurrent();
     }
     return Json.object()
         .put("RunningTasks", running)

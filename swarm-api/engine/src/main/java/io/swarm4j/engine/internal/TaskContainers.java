@@ -14,13 +14,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents tasks of any runtime as containers, named as Docker names them: {@code web.4.<task id>}.
+ * Presents the tasks of any runtime as Docker containers, with Docker's names such as {@code
+ * web.4.<task id>}.
  *
- * @param view the state that is looked at
- * @param self the node that is asked; its own containers come first. Null for a tenant, who has the
- *     containers of all nodes here
- * @param index finds containers by their ids; null to search the view
- * @param unreachable on a manager that knows of no leader, what it last knew of all nodes
+ * @param view the state in which tasks are looked up
+ * @param self the node that serves the request, whose containers take precedence in lookups. It is
+ *     null for a tenant, for whom the containers of all nodes count as local.
+ * @param index the index of tasks by container id, or null to scan the view
+ * @param unreachable the last known state of the whole swarm if this manager has no leader, and an
+ *     empty view otherwise
  */
 public record TaskContainers(
     View view, @Nullable NodeId self, @Nullable PerSwarm<ContainerIndex> index, View unreachable) {
@@ -43,7 +45,10 @@ public record TaskContainers(
     return new TaskContainers(swarm.view(), self.id(), access.containers(), unreachable);
   }
 
-  /** Whether a container is that of a task on another node. */
+  /**
+   * Returns whether the reference identifies the container of a task on another node, and not a
+   * container of this node's engine.
+   */
   public static boolean isElsewhere(Access access, String reference) {
     try {
       TaskContainers containers = of(access);
@@ -52,11 +57,14 @@ public record TaskContainers(
           && !containers.isHere(task)
           && !access.mayMeanEngines("containers", reference);
     } catch (SwarmException unknown) {
-      return false; // the engine may know it
+      return false; // Let the node's container engine try to resolve the reference.
     }
   }
 
-  /** All that this node has, or had and still remembers. */
+  /**
+   * Returns the tasks on this node that have or had a container. For a tenant, the tasks on all
+   * nodes are returned.
+   */
   public List<Task> here() {
     return self == null ? everywhere() : on(self);
   }
@@ -70,9 +78,11 @@ public record TaskContainers(
   }
 
   /**
-   * Finds a container by whole id, name, or unique prefix of its id: on this node, else on any.
+   * Returns the task whose container has the given id, name or unique id prefix. Containers on this
+   * node take precedence over those on other nodes.
    *
-   * @throws ApiException 404 if there is none; 503 if it is on a node that cannot be asked now
+   * @throws ApiException 404 if there is no such container, 400 if the prefix is ambiguous, or 503
+   *     if the container is on another node and the swarm has no leader
    */
   public Task find(String reference) {
     Task task = known(reference);
@@ -105,7 +115,7 @@ public record TaskContainers(
       List<Task> candidates = found.stream().filter(near).toList();
       if (candidates.size() == 1
           || candidates.stream().anyMatch(task -> id(task).equals(reference))) {
-        return candidates.get(0); // the one whose whole id it is comes first
+        return candidates.get(0); // The candidates are sorted by id, so an exact match is first.
       } else if (candidates.size() > 1) {
         throw new ApiException(
             400, "multiple IDs found with provided prefix: " + reference + "; name more of the ID");
@@ -120,7 +130,10 @@ public record TaskContainers(
         : index.get().startingWith(prefix, state);
   }
 
-  /** Names end with the id of the task, so that none has to be looked for. */
+  /**
+   * Returns the task whose container has the given name, or null. A container name ends with the
+   * task id, so no scan is needed.
+   */
   private static @Nullable Task named(View state, String name) {
     try {
       Task task = state.task(TaskId.parse(name.substring(name.lastIndexOf('.') + 1)));

@@ -4,13 +4,13 @@ import io.netty.util.Version;
 import io.swarm4j.model.SwarmException;
 
 /**
- * Explains a linkage error that an incompatible library of the application causes in the Engine
- * API.
+ * Explains a {@link LinkageError} that occurs because a dependency of the Engine API is missing or
+ * incompatible.
  */
 public final class UnfitLibrary {
   private UnfitLibrary() {}
 
-  /** Names the library that is missing or too old, and the remedy. */
+  /** Returns an exception whose message names the missing or outdated library and the remedy. */
   public static SwarmException error(LinkageError missing) {
     String fault =
         String.valueOf(missing.getMessage()).contains("netty")

@@ -2,8 +2,10 @@ package io.swarm4j.engine.internal;
 
 import io.swarm4j.engine.http.Response;
 
-/** Keeps what a client sends until a command reads it. */
+/**
+ * The input of a hijacked connection, which buffers the client's bytes until a command reads them.
+ */
 public interface WaitingInput extends Response.Incoming {
-  /** The bytes that wait. */
+  /** Returns the number of buffered bytes that have not been read yet. */
   int available();
 }

@@ -30,8 +30,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code docker network connect} and {@code disconnect} for standalone containers and
- * attachable networks of the swarm. Other networks are the engine's.
+ * Serves {@code docker network connect} and {@code docker network disconnect} for standalone
+ * containers and the swarm's attachable networks. Requests for other networks are forwarded to the
+ * node's container engine.
  */
 public final class ConnectRoutes {
   private static final Set<String> VERBS = Set.of("connect", "disconnect");
@@ -46,7 +47,7 @@ public final class ConnectRoutes {
     this.attachments = attachments;
   }
 
-  /** Whether a path below {@code /networks} is one of these. */
+  /** Returns whether a path under {@code /networks} is a connect or disconnect request. */
   public static boolean isOne(List<String> path) {
     return path.size() == 3 && VERBS.contains(path.get(2));
   }
@@ -73,7 +74,10 @@ public final class ConnectRoutes {
         : engine.answer(call);
   }
 
-  /** Returns false if the swarm has no such network. */
+  /**
+   * Connects a standalone container to a swarm network, through a new placeholder task that holds
+   * its address. Returns false if the swarm has no such network.
+   */
   private boolean connect(ObjectNode container, String reference, JsonNode settings) {
     Guests.Wish wish =
         ContainerAttachments.wish(reference, settings, container.at("/Config/Hostname").asText());
@@ -91,7 +95,8 @@ public final class ConnectRoutes {
     }
     try {
       Network network = place.networks().get(0);
-      requireConnectable(container, network); // a worker may not have known of it
+      // Check again, because a worker may not have known the network before it was attached.
+      requireConnectable(container, network);
       attachments.identify(service, container);
       TaskId task = attachments.awaitAddresses(service).id();
       requireDone(
@@ -155,7 +160,11 @@ public final class ConnectRoutes {
     }
   }
 
-  /** One task holds all networks that a container was created on: the others are added again. */
+  /**
+   * Disconnects a stopped container from a network that it was created with. A single placeholder
+   * task holds the addresses on all such networks, so this method releases that task and then
+   * reconnects the other networks.
+   */
   private void leaveFirstNetworks(ObjectNode container, Network network) {
     Map<Network, JsonNode> others = new LinkedHashMap<>();
     for (Network each : access.networks()) {
@@ -182,12 +191,18 @@ public final class ConnectRoutes {
     attachments.awaitRelease(id);
   }
 
-  /** The task by which a place was added to its container; empty if that was created with it. */
+  /**
+   * Returns the id of the placeholder task with which {@code docker network connect} added a
+   * network endpoint. Returns an empty string if the container was created with that network.
+   */
   private static String addedFor(JsonNode place) {
     return place.path("DriverOpts").path(GuestServices.LABEL).asText();
   }
 
-  /** The overlay that a client means, as far as this node knows. */
+  /**
+   * Returns the overlay network with the given name or id, or null if this node does not know such
+   * a network.
+   */
   private @Nullable Network known(String reference) {
     Network network = NetworkRoutes.knownHere(access, reference);
     return network != null && network.spec().driver().equals("overlay") ? network : null;
@@ -214,7 +229,8 @@ public final class ConnectRoutes {
 
   private static boolean isTask(ObjectNode container) {
     JsonNode task = container.at("/Config/Labels").path(EngineListing.TASK_LABEL);
-    return task.isTextual() && name(container).endsWith("." + task.asText()); // else a copy of one
+    // A copy of a task's container has the same labels, but another name.
+    return task.isTextual() && name(container).endsWith("." + task.asText());
   }
 
   private static void requireDone(byte[] told, Network network) {

@@ -29,15 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and uses the placeholder tasks that hold the addresses of standalone containers; see
- * {@link Guests}.
+ * Creates and uses the placeholder tasks that hold the network addresses of standalone containers.
+ * See {@link Guests} for the design.
  */
 public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerAttachments.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RELEASE = Duration.ofSeconds(5);
 
-  /** On a node that reaches no leader, a name can only be that of a network of the engine. */
+  /**
+   * Reserves addresses for a standalone container on the swarm networks that it requests. If the
+   * node cannot reach a leader, nothing is reserved, and the names are treated as networks of the
+   * node's container engine.
+   */
   Guests.Place attach(Guests.Guest guest) {
     if (!access.isCutOff()) {
       access.member();
@@ -52,7 +56,10 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     }
   }
 
-  /** What a client asks of a place on a network. */
+  /**
+   * Converts the endpoint settings of a client's request to a request for an address and aliases on
+   * one network.
+   */
   static Guests.Wish wish(String network, JsonNode endpoint, String hostname) {
     List<String> aliases = new ArrayList<>(List.of(hostname));
     endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asText()));
@@ -64,9 +71,14 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     return text.isEmpty() ? null : Ip.parse(text);
   }
 
-  /** Waits for the task that stands for the container. */
+  /**
+   * Waits until the placeholder task of a standalone container is running with its addresses, and
+   * returns the task.
+   *
+   * @throws SwarmException if the task fails, or does not start within {@link #TIMEOUT}
+   */
   Task awaitAddresses(ServiceId service) {
-    sweep.get(); // from now on
+    sweep.get(); // Start the cleanup of unused attachments if it is not running yet.
     Swarm swarm = access.local();
     boolean inTime = swarm.await(view -> decided(view, service) != null, TIMEOUT);
     Task task = inTime ? decided(swarm.view(), service) : null;
@@ -94,18 +106,25 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
         .orElse(null);
   }
 
-  /** Tells the swarm what a container is called, as its engine describes it. */
+  /**
+   * Records a container's name and id, taken from the engine's inspect response, in the given
+   * placeholder service.
+   */
   void identify(ServiceId service, ObjectNode container) {
     access
         .seat()
         .identify(new Guests.Identity(service, container.path("Id").asText(), name(container)));
   }
 
-  /** The same for all places that a container has. */
+  /**
+   * Records a container's name and id, taken from the engine's inspect response, in all placeholder
+   * services that hold addresses for the container.
+   */
   void identify(ObjectNode container) {
     View view = access.local().knownView();
     for (JsonNode id :
-        container.findValues(GuestServices.LABEL)) { // a label, and options of places
+        // The task ids are in a container label and in the driver options of the network endpoints.
+        container.findValues(GuestServices.LABEL)) {
       Task task = view.task(TaskId.parse(id.asText()));
       if (task != null) {
         identify(task.serviceId(), container);
@@ -113,14 +132,17 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     }
   }
 
-  /** The name servers in the description of a container, or in the request for one. */
+  /** Returns the DNS servers in a container's inspect response or create request. */
   static List<String> ownNameServers(ObjectNode container) {
     List<String> servers = new ArrayList<>();
     container.at("/HostConfig/Dns").forEach(server -> servers.add(server.asText()));
     return servers;
   }
 
-  /** Leaves in the same only the name servers that its client has named. */
+  /**
+   * Removes the DNS server that the node added from a container's inspect response or create
+   * request. Only the servers that the client configured remain.
+   */
   public static void dropNameServerOfNode(ObjectNode container, JsonNode labels) {
     if (container.at("/HostConfig/Dns") instanceof ArrayNode servers
         && servers.path(0).isTextual()
@@ -133,7 +155,10 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     return container.path("Name").asText().replaceFirst("^/", "");
   }
 
-  /** Has the node's runtime carry out a command for a task; what that has written. */
+  /**
+   * Runs a command of the node's runtime in a placeholder task, waits for the command to exit, and
+   * returns its standard output.
+   */
   byte[] run(TaskId task, byte[] input, String... command) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     access
@@ -149,7 +174,10 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     return out.toByteArray();
   }
 
-  /** Waits until the addresses of a task that has ended are free, if a manager can free them. */
+  /**
+   * Waits up to {@link #RELEASE} until a terminated placeholder task is deleted, which releases its
+   * addresses. This method does not wait on a manager without a leader.
+   */
   void awaitRelease(TaskId task) {
     sweep.get();
     if (!access.seat().isLeaderless()

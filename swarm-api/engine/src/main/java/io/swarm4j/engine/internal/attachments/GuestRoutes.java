@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves {@code POST /containers/create} on a node with an engine: a standalone container on
- * attachable networks gets its addresses from the swarm, all others are proxied. Also renames.
+ * Serves the creation and renaming of standalone containers on a node that has a container engine.
+ * A container on attachable swarm networks gets its addresses from the swarm first. Other
+ * containers are passed to the engine unchanged.
  */
 public final class GuestRoutes {
   public static final List<String> CREATE = List.of("containers", "create");
@@ -48,12 +49,15 @@ public final class GuestRoutes {
         .later("POST", "/containers/{id}/rename", OPERATOR, this::rename);
   }
 
-  /** Whether a path is that for the renaming of a container. */
+  /** Returns whether the path is {@code /containers/{id}/rename}. */
   public static boolean isRename(List<String> path) {
     return path.size() == 3 && path.get(0).equals("containers") && path.get(2).equals("rename");
   }
 
-  /** The swarm's names follow. */
+  /**
+   * Renames a container in the node's engine, and then updates the container's name on the swarm's
+   * networks.
+   */
   private CompletionStage<Response> rename(Call call) {
     return engine
         .answer(call)
@@ -74,10 +78,12 @@ public final class GuestRoutes {
     ObjectNode body = Json.object(call.request().body());
     List<Guests.Wish> wishes = wishes(body);
     if (wishes.isEmpty()) {
-      return engine.answer(call); // also while the swarm cannot be asked
+      // No swarm network is requested, so this works even while the swarm is unavailable.
+      return engine.answer(call);
     }
     ContainerAttachments.dropNameServerOfNode(
-        body, body.path("Labels")); // if it was copied from another
+        // The request may have been copied from another container's configuration.
+        body, body.path("Labels"));
     NodeSeat seat = access.seat();
     Guests.Place place =
         attachments.attach(
@@ -116,7 +122,11 @@ public final class GuestRoutes {
         });
   }
 
-  /** Where each network has a link-layer address, an engine warns of one for the container. */
+  /**
+   * Removes the container-wide MAC address from a create request if a network endpoint has the same
+   * address. An engine that supports per-network MAC addresses would warn about the container-wide
+   * field.
+   */
   private static byte[] withLinkAddressOnce(byte[] request) {
     ObjectNode body = Json.object(request);
     if (body.path("NetworkingConfig").findValues("MacAddress").contains(body.path("MacAddress"))) {
@@ -125,7 +135,10 @@ public final class GuestRoutes {
     return Json.bytes(body);
   }
 
-  /** The networks that a request names beside those that every engine has. */
+  /**
+   * Returns the networks that a create request names, excluding the engine's built-in network modes
+   * such as {@code bridge} and {@code host}.
+   */
   private static List<Guests.Wish> wishes(ObjectNode body) {
     JsonNode endpoints = body.at("/NetworkingConfig/EndpointsConfig");
     Set<String> names = new LinkedHashSet<>();
@@ -138,7 +151,9 @@ public final class GuestRoutes {
         .toList();
   }
 
-  /** Names the swarm's networks by their ids. */
+  /**
+   * Replaces the references to swarm networks in a create request with the ids of those networks.
+   */
   private static void nameById(ObjectNode body, List<Network> networks) {
     for (Network network : networks) {
       if (body.path("HostConfig") instanceof ObjectNode host

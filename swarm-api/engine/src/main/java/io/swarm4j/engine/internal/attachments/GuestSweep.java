@@ -12,16 +12,20 @@ import io.swarm4j.store.View;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Garbage-collects the network attachments of standalone containers that are gone. Thread-safe. */
+/**
+ * Watches the swarm, and releases the network attachments of standalone containers that no longer
+ * exist. This class is thread-safe.
+ */
 public final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
   private final Swarm swarm;
   private final Consumer<ServiceId> remover;
   private AutoCloseable watch = () -> {};
 
   /**
-   * Begins with those that are gone by now.
+   * Releases the attachments whose placeholder tasks have already terminated, and starts watching
+   * for more.
    *
-   * @param remover removes the service that stood for a container
+   * @param remover removes the placeholder service that held a container's addresses
    */
   public GuestSweep(Swarm swarm, Consumer<ServiceId> remover) {
     this.swarm = swarm;

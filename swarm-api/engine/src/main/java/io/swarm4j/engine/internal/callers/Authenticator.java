@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says who a credential stands for.
+ * Extracts the credential from a request, and resolves the credential to a caller.
  *
- * @param tokens the program's check of bearer tokens; null if it has none
- * @param certificates its check of the certificates of its own authority; null if their holders are
- *     operators
+ * @param tokens the application's check for bearer tokens, or null if tokens are not accepted
+ * @param certificates the application's check for certificates from its own authority, or null if
+ *     clients with such certificates are operators
  */
 public record Authenticator(
     @Nullable Function<String, Optional<Caller>> tokens,
@@ -34,10 +34,11 @@ public record Authenticator(
   private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
 
   /**
-   * The credential of a request. Does not block.
+   * Returns the credential that must be verified for a request, without blocking.
    *
-   * @return null for an operator who needs none: the way on which the request came is the proof
-   * @throws ApiException 401 if it lacks one
+   * @return the credential, or null if the client is an operator by virtue of its connection, such
+   *     as the Unix socket
+   * @throws ApiException 401 if a required credential is missing or malformed
    */
   public @Nullable Credential credential(Request request) {
     String header = tokens == null ? null : request.header("Authorization");
@@ -61,7 +62,10 @@ public record Authenticator(
             : "this port needs a token in the header 'Authorization: Bearer TOKEN'");
   }
 
-  /** The same outlet, for none but the operators who need no credential. */
+  /**
+   * Wraps an outlet so that only the requests of operators who need no credential are proxied to
+   * the node's container engine.
+   */
   public Outlet guard(Outlet outlet) {
     return new Outlet() {
       @Override
@@ -69,7 +73,7 @@ public record Authenticator(
         try {
           return credential(head) == null ? outlet.of(head) : null;
         } catch (ApiException unknown) {
-          return null; // which is told on the usual way
+          return null; // Handle the request locally, which produces the error response.
         }
       }
 
@@ -81,10 +85,12 @@ public record Authenticator(
   }
 
   /**
-   * Who a credential stands for. Blocks for as long as the program's check takes.
+   * Resolves a credential to the identity of a caller. This method blocks while the application's
+   * check runs.
    *
-   * @param state all scopes
-   * @throws ApiException 401 if it is not valid; 503 if the program's check fails
+   * @param state a view of all scopes
+   * @throws ApiException 401 if the credential is not valid, or 503 if the application's check
+   *     throws an exception
    */
   Identity identify(Credential credential, View state, Instant now) {
     if (credential instanceof Credential.Token token) {
@@ -98,7 +104,10 @@ public record Authenticator(
     return issued(certificate, state);
   }
 
-  /** What the program's failure says is for its log, not for a client that is still unknown. */
+  /**
+   * Calls the application's check for a credential. An exception is logged but not included in the
+   * response, because the client has not been authenticated.
+   */
   private static <T> Caller ask(
       @Nullable Function<T, Optional<Caller>> check, T shown, String what) {
     Optional<Caller> caller;
@@ -136,7 +145,10 @@ public record Authenticator(
         .orElseThrow(() -> refused("the client certificate has been revoked; ask for a new one"));
   }
 
-  /** A connection may outlive the certificate that opened it. */
+  /**
+   * Rejects an expired certificate. The TLS handshake is not sufficient, because a connection can
+   * outlive its certificate.
+   */
   private static void requireCurrent(X509Certificate certificate, Instant now) {
     Instant end = certificate.getNotAfter().toInstant();
     if (now.isAfter(end)) {

@@ -21,22 +21,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the bytes that wait in the connections of all scopes together. It refuses nothing, which
- * would lock quiet scopes out: it cuts off connections of the scope that holds the most. Bytes that
- * were only just written weigh less. Thread-safe.
+ * Limits the total number of bytes that are buffered in the connections of all scopes.
+ *
+ * <p>Rejecting new requests at the limit would lock out well-behaved scopes. Instead, this class
+ * closes connections of the scope that buffers the most. Bytes are weighted by how long they have
+ * waited, so a client that is still reading is less likely to be disconnected. This class is
+ * thread-safe.
  */
 final class Backlog {
   private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
 
-  /** Answers up to this size always find room, as such requests do. */
+  /**
+   * The size up to which a complete response does not count against the limit. Request bodies have
+   * the same threshold.
+   */
   private static final int SMALL = 16 << 10;
 
-  /** What a channel keeps for a write beside its bytes. */
+  /**
+   * The estimated memory that a Netty channel needs for each pending write in addition to its
+   * payload, in bytes.
+   */
   private static final int WRITE_OVERHEAD = 256;
 
   private static final long WARNING_INTERVAL = Duration.ofMinutes(1).toNanos();
 
-  /** Longer waits weigh no more, or one paused client would outweigh a flood of new ones. */
+  /**
+   * The waiting time at which the weight of buffered bytes stops growing, in nanoseconds. Without
+   * this cap, one paused client would outweigh a flood of new connections.
+   */
   private static final long STALLED = Duration.ofSeconds(1).toNanos();
 
   private record Write(int bytes, long at) {}
@@ -45,10 +57,16 @@ final class Backlog {
   private final long limit;
   private final Set<Connection> behind = new LinkedHashSet<>();
 
-  /** Includes what clients have taken since their connections were last measured. */
+  /**
+   * The buffered bytes of all connections. This is an upper bound, because clients may have read
+   * some bytes since their connections were last measured.
+   */
   private long total;
 
-  /** How many were behind when all were last measured, which also drops those that are gone. */
+  /**
+   * The number of connections that had buffered bytes when all connections were last measured. They
+   * are measured again when this number doubles, which also drops closed connections.
+   */
   private int measured;
 
   private long warned;
@@ -60,9 +78,10 @@ final class Backlog {
   }
 
   /**
-   * The same response within the bound.
+   * Wraps a response so that its buffered bytes count against the limit.
    *
-   * @param kept bytes that the source of a stream keeps until it ends
+   * @param kept the number of bytes that the source of a streamed response retains until the stream
+   *     ends
    */
   Response count(String scope, Response response, long kept) {
     if (response instanceof Response.Streamed streamed) {
@@ -84,7 +103,10 @@ final class Backlog {
     return response;
   }
 
-  /** Returns the connections to abort, which must happen outside the lock. */
+  /**
+   * Records a write to a connection and, if the limit is exceeded, selects connections to close.
+   * The caller must abort the returned connections outside the lock.
+   */
   private synchronized List<Connection> makeRoom(Connection grown, int written) {
     long now = loop.nanoTime();
     grown.active = now;
@@ -99,7 +121,8 @@ final class Backlog {
     List.copyOf(behind).forEach(Connection::measure);
     measured = behind.size();
     List<Connection> cut = new ArrayList<>();
-    while (total > limit && behind.size() > 1) { // no answer is too large by itself
+    // The last connection is kept, so that a single response is never too large.
+    while (total > limit && behind.size() > 1) {
       Connection worst = worst(now);
       warn(worst, now);
       worst.cutOff = true;
@@ -130,7 +153,11 @@ final class Backlog {
     }
   }
 
-  /** Counts until its client has taken everything, also after its end. Guarded by the backlog. */
+  /**
+   * A sink that tracks the bytes buffered for one client. The bytes count until the client has read
+   * them, even after the stream has ended. The counters are guarded by the enclosing {@link
+   * Backlog}.
+   */
   private final class Connection extends ForwardingSink {
     private final String scope;
     private final Queue<Write> writes = new ArrayDeque<>();
@@ -182,7 +209,10 @@ final class Backlog {
       return keepsUp;
     }
 
-    /** An answer that lacks writes must not look complete. */
+    /**
+     * Ends the stream gracefully unless writes were dropped, because a truncated response must not
+     * look complete.
+     */
     @Override
     public void end() {
       if (!cutOff) {

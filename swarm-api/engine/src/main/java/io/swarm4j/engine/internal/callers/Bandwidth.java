@@ -14,19 +14,25 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Paces the streams and large answers of one scope, and bounds the bytes that wait for its clients
- * in the manager's memory. Thread-safe.
+ * Limits the rate at which the streams and large responses of one scope are sent, and the memory
+ * that their unsent bytes take on this manager. This class is thread-safe.
  */
 final class Bandwidth {
-  /** From here on, scopes that are behind wait; one scope alone from half of it. */
+  /**
+   * The number of unsent bytes of all scopes above which every scope with unsent bytes must wait. A
+   * single scope must already wait at half this amount.
+   */
   private static final long MAX_UNSENT = HeapShare.of(16, 4 << 20, 1 << 30);
 
-  /** Answers up to this size are sent at once. */
+  /** The size up to which a response is sent immediately, without rate limiting. */
   private static final int SMALL = 256 << 10;
 
   private static final Duration RETRY = Duration.ofMillis(20);
 
-  /** A client that takes nothing for so long is cut off, if the room is needed. */
+  /**
+   * The time after which a client that reads nothing is disconnected, if its scope has no buffer
+   * space left.
+   */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private final Loop loop;
@@ -41,9 +47,9 @@ final class Bandwidth {
   }
 
   /**
-   * The same response within the scope's limits.
+   * Wraps a response so that it is sent within the scope's rate and memory limits.
    *
-   * @throws ApiException 429 if it is large and cannot wait
+   * @throws ApiException 429 if the response is large and the scope has no buffer space left
    */
   Response limit(Response response) {
     if (response instanceof Response.Streamed streamed) {
@@ -60,7 +66,9 @@ final class Bandwidth {
           429, "too many large answers wait for their clients at this manager; try again");
     }
     Runnable release = hold(whole.body().length);
-    AtomicBoolean started = new AtomicBoolean(); // never, if the client has gone
+    // The stream never starts if the client has disconnected, so a timer releases the bytes in that
+    // case.
+    AtomicBoolean started = new AtomicBoolean();
     loop.schedule(STALL_TIMEOUT, releaseUnless(started, release));
     return new Response.Streamed(
         whole.status(),
@@ -80,7 +88,10 @@ final class Bandwidth {
     };
   }
 
-  /** In pieces, since the channel copies what it is given. These bytes are counted already. */
+  /**
+   * Sends a body in small pieces, because the channel copies each write. The caller has already
+   * counted the whole body as unsent.
+   */
   private static void send(byte[] body, int from, PacedSink sink) {
     int to = Math.min(body.length, from + SMALL / 4);
     if (from == to || sink.ended) {
@@ -91,12 +102,15 @@ final class Bandwidth {
     }
   }
 
-  /** A scope whose clients keep up never waits for those of others. */
+  /**
+   * Returns whether this scope must wait for its unsent bytes to drain. A scope without unsent
+   * bytes never waits, however far behind other scopes are.
+   */
   private boolean isFull() {
     return unsent.get() > (unsentOfAll.get() > MAX_UNSENT ? 0 : MAX_UNSENT / 2);
   }
 
-  /** Counts bytes until the result is run, once or more often. */
+  /** Counts bytes as unsent, and returns an idempotent action that releases them. */
   private Runnable hold(long bytes) {
     unsent.addAndGet(bytes);
     unsentOfAll.addAndGet(bytes);
@@ -108,7 +122,10 @@ final class Bandwidth {
     };
   }
 
-  /** Is ready when the client is, the scope is within its rate, and there is room. */
+  /**
+   * A sink that reports readiness only when the client is ready, the scope is within its rate
+   * limit, and the scope has buffer space left.
+   */
   private final class PacedSink extends ForwardingSink {
     private final Sink client;
     private final AtomicLong writes = new AtomicLong();
@@ -166,7 +183,8 @@ final class Bandwidth {
       whenReady(ready::countDown);
       try {
         while (!ended && !ready.await(1, TimeUnit.SECONDS)) {
-          // the timer is lost if the API closes meanwhile
+          // Poll the flag, because the timer that signals readiness is dropped if the API is
+          // closed.
         }
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();

@@ -26,9 +26,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Serves the requests that have a credential: checks it for each request, and every second for as
- * long as it has streams. They run on threads of their own, so that a slow check or a slow request
- * delays no other. Thread-safe.
+ * Serves the requests that carry a token or a client certificate. The credential is checked for
+ * each request, and once a second while the caller has open streams, so that a revocation also
+ * closes those streams.
+ *
+ * <p>Checks and requests run on separate threads from the HTTP server's workers, so that a slow
+ * check or request does not delay others. This class is thread-safe.
  */
 public final class Callers implements AutoCloseable {
   private static final Duration RECHECK = Duration.ofSeconds(1);
@@ -47,10 +50,10 @@ public final class Callers implements AutoCloseable {
   private final AtomicBoolean started = new AtomicBoolean();
 
   /**
-   * Does nothing until the first request.
+   * Creates the dispatcher. Its periodic checks start with the first request.
    *
-   * @param access that of the node's operators
-   * @param operator answers the administrators of the default scope
+   * @param access the operators' access to the node and its swarm
+   * @param operator handles the requests of the default scope's administrators, who are operators
    */
   public Callers(
       String name,
@@ -66,7 +69,10 @@ public final class Callers implements AutoCloseable {
     this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop));
   }
 
-  /** Answers a request in the scope and role of its credential; fails if that is not valid. */
+  /**
+   * Handles a request with the scope and role that its credential grants. The stage fails if the
+   * credential is not valid.
+   */
   public CompletionStage<Response> answer(Request request, Credential credential) {
     if (!started.getAndSet(true)) {
       every(RECHECK, this::recheck);
@@ -140,7 +146,11 @@ public final class Callers implements AutoCloseable {
         });
   }
 
-  /** A stream also ends if its credential cannot be checked: it may have been revoked. */
+  /**
+   * Checks the credentials of all open streams again, and aborts the streams whose identity has
+   * changed. Streams are also aborted if the check fails, because the credential may have been
+   * revoked.
+   */
   private void recheck() {
     List<Grant> due = streams.grants().stream().filter(checking::add).toList();
     if (due.isEmpty()) {
@@ -162,7 +172,9 @@ public final class Callers implements AutoCloseable {
   }
 
   private CompletionStage<Identity> identifyAgain(Credential credential, View state) {
-    return credential instanceof Credential.Issued // which the program is not asked about
+    // A swarm-issued certificate is checked without calling the application, so it needs no
+    // timeout.
+    return credential instanceof Credential.Issued
         ? CompletableFuture.completedFuture(identify(credential, state))
         : inTime(() -> identify(credential, state));
   }

@@ -2,16 +2,20 @@ package io.swarm4j.engine.internal.callers;
 
 import java.security.cert.X509Certificate;
 
-/** What a request shows to say who sends it. */
+/** A token or client certificate with which a request identifies its sender. */
 public sealed interface Credential {
 
-  /** A certificate that the swarm has issued, and that its state decides on. */
+  /**
+   * A client certificate that the swarm has issued, which is verified against the swarm's state.
+   */
   record Issued(X509Certificate certificate) implements Credential {}
 
-  /** A certificate of another authority, which the embedding program decides on. */
+  /**
+   * A client certificate from another authority, which the embedding application maps to a caller.
+   */
   record Foreign(X509Certificate certificate) implements Credential {}
 
-  /** A bearer token, which the embedding program decides on. */
+  /** A bearer token, which the embedding application maps to a caller. */
   record Token(String text) implements Credential {
     @Override
     public String toString() {

@@ -6,13 +6,16 @@ import io.swarm4j.model.ScopeRole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller whose credential was accepted.
+ * An authenticated caller, with its scope resolved to an id.
  *
- * @param scope null for the default scope
+ * @param scope the id of the caller's scope, or null for the default scope
  */
 record Identity(String name, @Nullable ScopeId scope, ScopeRole role) {
 
-  /** The most that it may do. */
+  /**
+   * Returns the highest permission that the caller has. An administrator of the default scope is an
+   * operator.
+   */
   Permission permission() {
     return switch (role) {
       case READ -> Permission.READ;

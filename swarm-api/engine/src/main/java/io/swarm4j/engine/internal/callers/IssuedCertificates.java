@@ -11,11 +11,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Where the state keeps the certificates of clients. A scope of null is the default scope. */
+/**
+ * Reads and writes the records of issued client certificates in the swarm's state. In all methods,
+ * a null scope means the default scope.
+ */
 public final class IssuedCertificates {
   private IssuedCertificates() {}
 
-  /** The scope of a name or id; null if there is none, or it is being removed. */
+  /**
+   * Returns the scope with the given name or id, or null if the scope does not exist or is being
+   * removed.
+   */
   public static @Nullable Scope scope(State state, String reference) {
     Scope scope = state.scopeNamed(reference);
     if (scope == null) {
@@ -32,7 +38,9 @@ public final class IssuedCertificates {
     }
   }
 
-  /** The certificates of a scope. */
+  /**
+   * Returns the certificate records of a scope, or of the default scope if {@code scope} is null.
+   */
   public static List<ClientCertificate> of(State state, @Nullable Scope scope) {
     if (scope != null) {
       return scope.certificates();
@@ -41,7 +49,7 @@ public final class IssuedCertificates {
     return authority == null ? List.of() : authority.certificates();
   }
 
-  /** Replaces them, and drops those that have expired. */
+  /** Replaces the certificate records of a scope, and drops the records that have expired. */
   public static void put(Transaction tx, @Nullable Scope scope, List<ClientCertificate> all) {
     List<ClientCertificate> current =
         all.stream().filter(each -> each.expires().isAfter(tx.now())).toList();

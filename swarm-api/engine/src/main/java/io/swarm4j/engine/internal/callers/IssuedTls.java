@@ -34,9 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS by the swarm's own authority for clients. A manager signs its certificate itself, in memory,
- * and anew after a minute, since its addresses may change. On a worker, and until the swarm has
- * issued a certificate, every handshake fails. Thread-safe.
+ * The key manager and trust manager for a TLS port that uses the swarm's certificate authority for
+ * clients.
+ *
+ * <p>Each manager signs its own server certificate in memory. The certificate is replaced after a
+ * minute, because the machine's addresses may change. Every handshake fails on a worker, and until
+ * the swarm has issued its first client certificate. This class is thread-safe.
  */
 public final class IssuedTls extends X509ExtendedKeyManager implements X509TrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(IssuedTls.class);
@@ -57,9 +60,10 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
   }
 
   /**
-   * Sets it up.
+   * Creates the TLS context for a node's port.
    *
-   * @param names under which clients reach it, beside the machine's addresses
+   * @param names the host names to include in the server certificate, in addition to the machine's
+   *     addresses
    */
   public static SslContext context(NodeSeat seat, Set<String> names, ClientAuth clients) {
     IssuedTls tls = new IssuedTls(seat, Set.copyOf(names));
@@ -96,7 +100,8 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
     hosts.add("localhost");
     Node self = seat.self();
     if (self != null) {
-      hosts.add(self.status().address()); // which may be translated on its way here
+      // Behind NAT, the advertised address is not on any local interface.
+      hosts.add(self.status().address());
     }
     try {
       NetworkInterface.networkInterfaces()
@@ -129,8 +134,9 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
   }
 
   /**
-   * Only asks for the authority's signature. Each request is checked against the state, and can be
-   * told that its certificate has expired or was revoked.
+   * Verifies only that the swarm's authority has signed the certificate. Expiry and revocation are
+   * checked for each request instead, so that the client gets an explanatory HTTP error rather than
+   * a failed handshake.
    */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
@@ -166,7 +172,7 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
   @Override
   public @Nullable String chooseServerAlias(
       String keyType, Principal @Nullable [] issuers, Socket socket) {
-    return null; // Netty uses engines
+    return null; // Netty calls only chooseEngineServerAlias.
   }
 
   @Override

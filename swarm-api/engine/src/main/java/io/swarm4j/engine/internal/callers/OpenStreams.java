@@ -10,14 +10,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The streams of callers, by what allowed them, so that they can end with it. Thread-safe. */
+/**
+ * Tracks the open streams of callers by credential, so that the streams can be aborted when the
+ * credential becomes invalid. This class is thread-safe.
+ */
 final class OpenStreams {
   private final Map<Grant, Set<Sink>> streams = new HashMap<>();
 
-  /** A credential, and who it stood for when a stream began. */
+  /** A credential, and the identity that it resolved to when a stream was opened. */
   record Grant(Credential credential, Identity identity) {}
 
-  /** The same response; if it is a stream, {@code begun} gets its sink before its source does. */
+  /**
+   * Wraps a streamed or hijacking response so that {@code begun} receives the sink before the
+   * stream starts. A complete response is returned unchanged.
+   */
   static Response observed(Response response, Consumer<Sink> begun) {
     if (response instanceof Response.Streamed streamed) {
       return new Response.Streamed(
@@ -38,7 +44,7 @@ final class OpenStreams {
     return response;
   }
 
-  /** Keeps a stream until it ends. */
+  /** Registers a stream under its grant until the stream ends. */
   synchronized void add(Grant grant, Sink sink) {
     streams.computeIfAbsent(grant, any -> new HashSet<>()).add(sink);
     sink.whenEnded(() -> remove(grant, sink));
@@ -49,12 +55,12 @@ final class OpenStreams {
         grant, (same, sinks) -> sinks.remove(sink) && sinks.isEmpty() ? null : sinks);
   }
 
-  /** Those that have streams. */
+  /** Returns the grants that currently have open streams. */
   synchronized List<Grant> grants() {
     return new ArrayList<>(streams.keySet());
   }
 
-  /** Cuts off all streams of a grant. */
+  /** Aborts all streams that were opened with the given grant. */
   void abort(Grant grant) {
     Set<Sink> sinks;
     synchronized (this) {

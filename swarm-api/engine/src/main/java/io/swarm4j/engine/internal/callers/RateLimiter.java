@@ -3,60 +3,71 @@ package io.swarm4j.engine.internal.callers;
 import java.time.Duration;
 
 /**
- * A token bucket that spaces the requests of one scope, or the pieces of its streams. Thread-safe.
+ * A token bucket that limits the requests or the streamed output of one scope. Each operation has a
+ * cost in time, and operations are delayed once the accumulated cost exceeds {@link #BURST}. This
+ * class is thread-safe.
  */
 final class RateLimiter {
   private static final Duration PER_REQUEST = Duration.ofMillis(2);
   private static final Duration PER_WRITE = Duration.ofMillis(48);
 
-  /** A line or a chunk of a stream: 20,000 a second. */
+  /** The cost of one line or chunk of a stream, which allows 20,000 of them per second. */
   private static final Duration PER_PIECE = Duration.ofNanos(50_000);
 
-  private static final long NANOS_PER_BYTE_RECEIVED = 250; // 4 MB a second
-  private static final long NANOS_PER_BYTE_SENT = 62; // 16 MB a second
+  private static final long NANOS_PER_BYTE_RECEIVED = 250; // This allows 4 MB per second.
+  private static final long NANOS_PER_BYTE_SENT = 62; // This allows 16 MB per second.
 
-  /** A scope's requests may keep a thread busy for one part in so many. */
+  /**
+   * The factor by which a request's processing time is charged. With a factor of 20, a scope can
+   * keep a thread busy for a twentieth of the time.
+   */
   private static final int PER_WORK = 20;
 
-  /** The share of time that can be used at once. */
+  /**
+   * The capacity of the bucket, which is the cost that a scope can incur in a burst without being
+   * delayed.
+   */
   private static final Duration BURST = Duration.ofSeconds(10);
 
   private long paidUntil;
 
-  /** All times are of the monotonic clock, in nanoseconds. */
+  /**
+   * Creates a full bucket. Here and in all methods, {@code now} is the time of the monotonic clock
+   * in nanoseconds.
+   */
   RateLimiter(long now) {
     paidUntil = now;
   }
 
-  /** Counts a request, and returns how long it has to wait. */
+  /** Charges the base cost of a request, and returns how long the request must be delayed. */
   Duration acquire(long now) {
     return charge(PER_REQUEST, now);
   }
 
-  /** Counts a write that was carried out, for which later requests wait. */
+  /** Charges the cost of a successful write request, which delays later requests. */
   void wrote(long now) {
     charge(PER_WRITE, now);
   }
 
   /**
-   * Counts the time that a request took, for which later ones wait. It may have been spent waiting,
-   * so it costs no more than a write.
+   * Charges the processing time of a request, which delays later requests. The charge is capped at
+   * the cost of a write, because the request may have spent the time waiting.
    */
   void worked(long nanos, long now) {
     charge(Duration.ofNanos(Math.min(PER_WORK * nanos, PER_WRITE.toNanos())), now);
   }
 
-  /** Counts the bodies of a request and of its answer, for which later requests wait. */
+  /** Charges the bytes of a request body and a response body, which delays later requests. */
   void transferred(long received, long sent, long now) {
     charge(Duration.ofNanos(received * NANOS_PER_BYTE_RECEIVED + sent * NANOS_PER_BYTE_SENT), now);
   }
 
-  /** Counts a piece of a stream, and returns how long the next has to wait. */
+  /** Charges one line or chunk of a stream, and returns how long the next one must be delayed. */
   Duration streamed(long bytes, long now) {
     return charge(PER_PIECE.plusNanos(bytes * NANOS_PER_BYTE_SENT), now);
   }
 
-  /** How long the next one would have to wait. */
+  /** Returns how long an operation would currently be delayed, without charging anything. */
   Duration delay(long now) {
     return charge(Duration.ZERO, now);
   }

@@ -35,22 +35,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint for each scope that has called lately. One watch serves them all, so that a commit
- * costs nothing in the scopes that it does not concern. Thread-safe.
+ * Keeps an Engine API endpoint, with its rate and memory limits, for each scope that has sent a
+ * request recently. All endpoints share one watch on the swarm, so a commit causes no work for the
+ * scopes that it does not affect. This class is thread-safe.
  */
 final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private static final int MAX_OPEN = (int) HeapShare.of(2 << 20, 64, 256);
 
-  /** More than the channels of one scope buffer with {@link #MAX_OPEN} streams. */
+  /**
+   * The maximum number of bytes buffered in the connections of all scopes. It exceeds what the
+   * channels of one scope can buffer with {@link #MAX_OPEN} streams.
+   */
   private static final long MAX_BACKLOG = HeapShare.of(6, 8 << 20, Long.MAX_VALUE);
 
-  /** Requests that are parsed or answered at a time, each with copies of what it is about. */
+  /**
+   * The maximum number of tenant requests that are processed concurrently. The limit depends on the
+   * heap size, because each request holds copies of the objects that it reads or writes.
+   */
   private static final int MAX_AT_WORK = (int) HeapShare.of(48 << 20, 2, 512);
 
-  /** After this time, a request no longer waits for others that block. */
+  /**
+   * The maximum time that a request waits for a concurrency permit. The request then runs without a
+   * permit, so that blocked requests cannot stall it indefinitely.
+   */
   private static final Duration TURN_TIMEOUT = Duration.ofSeconds(10);
 
-  /** A large request is refused rather than kept in memory for longer than this. */
+  /**
+   * The maximum rate-limiting delay for a request with a large body. If the delay would be longer,
+   * the request is rejected instead of being kept in memory.
+   */
   private static final Duration MAX_DELAY_OF_LARGE = Duration.ofSeconds(2);
 
   private static final int LARGE_BODY = 16 << 10;
@@ -85,9 +98,9 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   }
 
   /**
-   * The tenant of a scope.
+   * Returns the endpoint and limits of a scope, and creates them on first use.
    *
-   * @param id null for the default scope
+   * @param id the id of the scope, or null for the default scope
    * @throws io.swarm4j.model.NotFoundException if the scope has been removed
    */
   Tenant of(@Nullable ScopeId id) {
@@ -118,7 +131,10 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     byScope.values().forEach(tenant -> tenant.events.lost(revision));
   }
 
-  /** Forgets the scopes that are gone or have not called for long; they hold only memory. */
+  /**
+   * Drops the entries of scopes that were removed or have been idle for {@link #KEPT}. An entry
+   * holds only memory, so it does not need to be closed.
+   */
   void forgetUnused(Instant now) {
     View view = whole.known();
     for (String scope : byScope.keySet()) {
@@ -130,7 +146,8 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   public synchronized void close() {
     closed = true;
     Closeables.quietly(watch);
-    byScope.values().forEach(tenant -> tenant.events.lost(0)); // which ends their streams
+    // Reporting lost events aborts the tenants' event streams.
+    byScope.values().forEach(tenant -> tenant.events.lost(0));
     byScope.clear();
   }
 
@@ -149,7 +166,10 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     }
   }
 
-  /** The endpoint of one scope, and how much its callers have open. */
+  /**
+   * The endpoint of one scope, together with its rate limits and its count of open requests and
+   * streams.
+   */
   final class Tenant {
     private final @Nullable ScopeId id;
     private final String scope;
@@ -171,9 +191,10 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     }
 
     /**
-     * Counts a request, and returns how long it has to wait. The default scope has no limit.
+     * Charges a request to the scope's rate limit, and returns how long the request must be
+     * delayed. The default scope has no rate limit.
      *
-     * @throws ApiException 429
+     * @throws ApiException 429 if the request has a large body and would be delayed for too long
      */
     Duration delay(Request request, long now) {
       Duration delay = id == null ? Duration.ZERO : rate.acquire(now);
@@ -187,7 +208,10 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       return delay;
     }
 
-    /** Answers a request in its turn. Blocks. */
+    /**
+     * Handles a request within the concurrency limits of the scope and of all scopes. This method
+     * blocks while it waits for a permit.
+     */
     CompletionStage<Response> answer(Request request, Permission permission) {
       if (id == null) {
         return endpoint.answer(request, permission);
@@ -232,9 +256,9 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     }
 
     /**
-     * Refuses a request that would take more than the scope's share of the server.
+     * Checks that the scope may open another request or stream.
      *
-     * @throws ApiException 429
+     * @throws ApiException 429 if the scope already has {@link #MAX_OPEN} requests and streams open
      */
     void requireRoom() {
       if (open.get() >= MAX_OPEN) {
@@ -246,7 +270,10 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       }
     }
 
-    /** Counts a request or stream until the result is run, which has to happen once. */
+    /**
+     * Counts a request or stream as open, and returns the action that counts it as closed. The
+     * caller must run the action exactly once.
+     */
     Runnable opened() {
       open.incrementAndGet();
       return open::decrementAndGet;

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Filters the containers of the node's engine by whether they are tasks, which only their labels
- * tell.
+ * Implements the {@code is-task} filter for the containers of the node's engine. The engine does
+ * not know about tasks, so the containers of tasks are recognized by a label.
  */
 public final class EngineListing {
   public static final String IS_TASK = "is-task";
@@ -38,7 +38,10 @@ public final class EngineListing {
             });
   }
 
-  /** A limit counts what is left: it is for us, and means all but for it. */
+  /**
+   * Returns the list request for the engine, without the {@code is-task} filter. A limit must be
+   * applied after filtering, so it is replaced with {@code all=1}, which a limit implies.
+   */
   private static Request withoutIsTask(Request request, long limit) {
     Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));
     filters.remove(IS_TASK);

@@ -23,19 +23,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which requests are proxied to the node's own engine: all but those about the swarm and
- * the containers of other nodes.
+ * Decides which requests are proxied to the node's container engine. A request is proxied unless it
+ * concerns the swarm or a container on another node, or its response needs data from the swarm.
  */
 public final class EngineOutlet implements Outlet {
-  /** What a member tells of both. */
+  /**
+   * The collections for which this server merges the swarm's entries with those of the container
+   * engine.
+   */
   private static final Set<String> JOINED = Set.of("events", "networks");
 
   private static final List<String> CONTAINERS = List.of("containers", "json");
 
-  /** What follows {@code /containers} and is no container. */
+  /** The path segments after {@code /containers} that name an operation rather than a container. */
   private static final Set<String> ALL = Set.of("create", "prune");
 
-  /** What is answered here in any case. */
+  /** The first path segments of the requests that are never proxied. */
   private static final Set<String> OWN =
       Set.of(
           "_ping",
@@ -74,7 +77,7 @@ public final class EngineOutlet implements Outlet {
       Request plain = ApiVersion.of(head) == null ? head : head.withoutFirstSegment();
       return plain.segments().isEmpty() || isOurs(plain) ? null : engine.peer();
     } catch (SwarmException refused) {
-      return null; // which is told on the usual way
+      return null; // Handle the request locally, which produces the error response.
     }
   }
 
@@ -111,7 +114,10 @@ public final class EngineOutlet implements Outlet {
     };
   }
 
-  /** Whether a request is about networks of the swarm, as far as a worker has to do with them. */
+  /**
+   * Returns whether a worker without access to the swarm's state must handle a request itself,
+   * because the request may involve a swarm network.
+   */
   private boolean isOfWorker(List<String> path, Request request) {
     if (access.seat().standing() != NodeSeat.Standing.ACTIVE) {
       return false;
@@ -127,7 +133,10 @@ public final class EngineOutlet implements Outlet {
                     && NetworkRoutes.knownHere(access, path.get(1)) != null)));
   }
 
-  /** A manager adds the swarm's volumes to those of its engine. */
+  /**
+   * Returns whether a volume request must be handled here, because it lists volumes or names a
+   * volume that the swarm tracks. This applies only on a manager that has a leader.
+   */
   private boolean mayMeanSwarmVolumes(List<String> path, String method) {
     Swarm swarm = access.joined();
     if (swarm == null || !access.isManager() || access.seat().isLeaderless()) {
@@ -143,7 +152,9 @@ public final class EngineOutlet implements Outlet {
 
   private boolean isOurNetwork(Request request, String reference) {
     if (Set.of("create", "prune").contains(reference)) {
-      return true; // the one depends on the driver, the other concerns both
+      // Where a network is created depends on its driver, and prune applies to both the swarm and
+      // the engine.
+      return true;
     }
     if (access.seat().isLeaderless()) {
       return NetworkRoutes.knownHere(access, reference) != null;
@@ -153,14 +164,18 @@ public final class EngineOutlet implements Outlet {
       if (!found.name().equals(reference) && access.mayMeanEngines("networks", reference)) {
         return false;
       }
-      // An engine has its own built-in ones, but services are meant to use those of the swarm.
+      // The engine has built-in networks with the same names. A request with a scope parameter, as
+      // the CLI sends for services, means the swarm's built-in network.
       return !BuiltInNetworks.all().contains(found) || !request.query().get("scope", "").isEmpty();
     } catch (SwarmException unknown) {
       return false;
     }
   }
 
-  /** Whether a list of containers is to tell of nodes or tasks, which no engine knows of. */
+  /**
+   * Returns whether a container list request filters by node, scope or {@code is-task}, which the
+   * container engine cannot evaluate.
+   */
   private static boolean asksForOthers(Request request) {
     Set<String> filters = FilterJson.read(request.query().get("filters", "")).keySet();
     return filters.contains("node")
@@ -168,7 +183,10 @@ public final class EngineOutlet implements Outlet {
         || filters.contains(EngineListing.IS_TASK);
   }
 
-  /** Whether the answer names the networks and ports of containers. */
+  /**
+   * Returns whether the request lists or inspects containers, so that its response contains their
+   * networks and ports.
+   */
   private static boolean tellsNetworks(List<String> path, Request request) {
     return request.method().equals("GET")
         && path.get(0).equals("containers")

@@ -43,11 +43,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client of the node's own container engine, to which requests are proxied. Thread-safe. */
+/**
+ * The client for the node's own container engine, which handles the Engine API requests that do not
+ * concern the swarm.
+ *
+ * <p>This class owns the HTTP client for the engine, and caches the range of API versions that the
+ * engine supports. The range is queried again when {@link RestartWatch} reports that the engine may
+ * have been replaced. Timers run on a dedicated loop, and responses complete on the HTTP client's
+ * I/O thread. This class is thread-safe.
+ *
+ * <p>A request waits at most one second for the engine's version, and then continues with the last
+ * known version. An unresponsive engine therefore cannot stall version negotiation, but a client
+ * may negotiate a version that the engine does not support. {@link #target(String)} adjusts such
+ * versions.
+ */
 public final class LocalEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEngine.class);
 
-  /** How long clients wait for the engine's version; the docker command line waits for 2 s. */
+  /**
+   * The maximum time that a request waits for the engine's API version. It is below the 2 seconds
+   * for which the docker CLI waits.
+   */
   private static final Duration VERSION_LIMIT = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -61,25 +77,28 @@ public final class LocalEngine implements AutoCloseable {
   private final RestartWatch restarts;
 
   private final Object lock = new Object();
-  private @Nullable CompletableFuture<ApiVersion> question; // guarded by lock
-  private Instant askAgain = Instant.MIN; // guarded by lock
+  private @Nullable CompletableFuture<ApiVersion> question; // Guarded by lock.
+  private Instant askAgain = Instant.MIN; // Guarded by lock.
 
   private volatile @Nullable ApiVersion version;
   private volatile ApiVersion oldest = ApiVersion.OLDEST;
 
-  /** Whether the engine is still the one that has told its versions. */
+  /**
+   * Whether the cached API versions are still valid. This is false before the first response, and
+   * after the engine may have been restarted.
+   */
   private volatile boolean current;
 
-  private volatile @Nullable EngineRegistry registry; // written on the loop
+  private volatile @Nullable EngineRegistry registry; // Written only on the loop.
 
   public LocalEngine(String name, Time time, EngineAddress address) {
     this(name, time, address, VERSION_LIMIT);
   }
 
   /**
-   * With a limit of its own.
+   * Creates a client with a custom timeout, and starts querying the engine's API version.
    *
-   * @param versionLimit how long a client waits at most for what {@link #newest} tells
+   * @param versionLimit the maximum time that {@link #newest} waits for the engine
    */
   public LocalEngine(String name, Time time, EngineAddress address, Duration versionLimit) {
     this.time = time;
@@ -107,15 +126,17 @@ public final class LocalEngine implements AutoCloseable {
   }
 
   /**
-   * The newest version that both know, so that a client's calls suit either. The engine is asked
-   * first, and has a second to answer; ours while it says nothing.
+   * Returns the newest API version that both this server and the engine support, so that a client's
+   * requests work with either. If the cached version is stale, the engine is queried and has one
+   * second to respond. After that, the result is {@link #newestHeard}.
    */
   public CompletionStage<ApiVersion> newest() {
     return current ? CompletableFuture.completedFuture(newestHeard()) : ask();
   }
 
   /**
-   * Asks an engine that may have been replaced for its versions. Blocks then, for a second at most.
+   * Queries the engine's API versions again if the engine may have been replaced. In that case,
+   * this method blocks for up to one second.
    */
   void checkVersions() {
     if (!current && version != null) {
@@ -129,7 +150,10 @@ public final class LocalEngine implements AutoCloseable {
     }
   }
 
-  /** The same without waiting for the engine: ours until it has been heard. */
+  /**
+   * Returns the newest API version that both this server and the engine support, without querying
+   * the engine. Returns this server's newest version until the engine has reported its own.
+   */
   public ApiVersion newestHeard() {
     ApiVersion theirs = version;
     return theirs == null ? ApiVersion.NEWEST : common(theirs);
@@ -175,10 +199,11 @@ public final class LocalEngine implements AutoCloseable {
   }
 
   /**
-   * Whether it has an object, or does not say within a second that it has none. Blocks.
+   * Returns whether the engine may have an object with the given name or id. The result is false
+   * only if the engine responds with 404 within one second. This method blocks.
    *
-   * @param kind such as {@code containers}
-   * @param reference of letters and digits
+   * @param kind the path of the collection, such as {@code containers}
+   * @param reference the name or id, which must consist of letters and digits
    */
   public boolean mayHave(String kind, String reference) {
     String target = "/" + kind + "/" + reference + (kind.equals("containers") ? "/json" : "");
@@ -197,17 +222,26 @@ public final class LocalEngine implements AutoCloseable {
     }
   }
 
-  /** What it answers to a GET, an object. Fails if it answers anything else. */
+  /**
+   * Sends a GET request to the engine, and returns the JSON object in the response. The stage fails
+   * if the status is not 200 or the body is not an object.
+   */
   public CompletionStage<ObjectNode> read(String target) {
     return client.ask("GET", target, new byte[0]).thenApply(answer -> Json.object(good(answer)));
   }
 
-  /** What it answers to a client's request, an object. Fails if it answers anything else. */
+  /**
+   * Forwards a client's request to the engine, and returns the JSON object in the response. The
+   * stage fails if the status is not 200 or the body is not an object.
+   */
   public CompletionStage<ObjectNode> read(Call call) {
     return ask(call).thenApply(answer -> Json.object(good(answer)));
   }
 
-  /** The same for an array. */
+  /**
+   * Forwards a client's request to the engine, and returns the JSON array in the response. The
+   * stage fails if the status is not 200 or the body is not an array.
+   */
   public CompletionStage<ArrayNode> list(Call call) {
     return ask(call).thenApply(answer -> Json.array(good(answer)));
   }
@@ -220,23 +254,34 @@ public final class LocalEngine implements AutoCloseable {
     return answer.body();
   }
 
-  /** Has it answer a request whose body was read already. */
+  /**
+   * Forwards a client's request, whose body has already been read, to the engine, and returns the
+   * engine's response.
+   */
   public CompletionStage<Response> answer(Call call) {
     return ask(call).thenApply(answer -> answer);
   }
 
-  /** The same for a request that it passes on to a registry, with the client's login. */
+  /**
+   * Forwards a request that makes the engine contact a registry, together with the client's
+   * registry credentials.
+   *
+   * @param login the value of the {@code X-Registry-Auth} header, or null to send none
+   */
   public CompletionStage<Response.Whole> answer(Call call, @Nullable String login) {
     Map<String, String> headers = login == null ? Map.of() : Map.of("X-Registry-Auth", login);
     return client.ask(call.request().method(), target(call), headers, call.request().body());
   }
 
-  /** Whether a request has failed because its answer took too long. */
+  /** Returns whether a request to the engine failed because of a read timeout. */
   public static boolean isLate(Throwable failure) {
     return Waiting.cause(failure).getCause() instanceof ReadTimeoutException;
   }
 
-  /** Registries as it reaches them, with the logins of this machine. Connects when first used. */
+  /**
+   * Returns a resolver that queries registries through the engine, using the credentials stored on
+   * this machine. The resolver connects on first use.
+   */
   public ImageResolver registry() {
     return (image, login) ->
         CompletableFuture.supplyAsync(this::connectedRegistry, loop)
@@ -263,8 +308,9 @@ public final class LocalEngine implements AutoCloseable {
   }
 
   /**
-   * The same in a version that it knows: a client that asked before it had answered speaks a newer
-   * one from then on, and the node offers older ones than some engines take.
+   * Rewrites the API version in a request path to a version that the engine supports. The client's
+   * version can be too new if the client negotiated it before the engine responded. It can be too
+   * old because this server supports older versions than some engines do.
    */
   String target(String asked) {
     int end = asked.indexOf('/', 1);
@@ -278,7 +324,11 @@ public final class LocalEngine implements AutoCloseable {
     return "/v" + (raised ? oldest : known) + asked.substring(end);
   }
 
-  /** Its events, for as long as the client listens. Fails if it tells none, or no more. */
+  /**
+   * Streams the engine's events to a sink until the client disconnects or the engine ends the
+   * stream. If the engine rejects the request or the connection breaks, a warning is logged and the
+   * stage fails.
+   */
   public CompletionStage<@Nullable Void> events(Call call, UnaryOperator<byte[]> edit, Sink sink) {
     return client.stream(target(call), edit, sink)
         .whenComplete(
@@ -289,7 +339,10 @@ public final class LocalEngine implements AutoCloseable {
             });
   }
 
-  /** What it tells; something else if it does not answer at all, which is noted in the log. */
+  /**
+   * Returns the result of a request to the engine, or logs a warning and returns {@code instead} if
+   * the engine is unreachable. Other failures are propagated.
+   */
   public static <T> CompletionStage<T> orIfSilent(CompletionStage<T> told, T instead) {
     return told.exceptionally(
         failure -> {

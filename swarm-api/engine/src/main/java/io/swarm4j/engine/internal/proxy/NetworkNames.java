@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Translates the network names in the engine's responses to those that users gave. Where the kernel
- * carries the swarm's networks, the node's engine has one of its own for each, named by the id.
+ * Translates between the names of swarm networks and the names that the node's container engine
+ * uses for them. With the kernel data plane, the engine has a local network for each swarm network,
+ * which is named after the swarm network's id.
  */
 public final class NetworkNames {
   private static final String NETWORK = "network";
@@ -41,13 +42,19 @@ public final class NetworkNames {
     return new NetworkNames(known ? access.local().knownView() : View.EMPTY);
   }
 
-  /** Whether containers of the node's engine may have networks or ports of the swarm. */
+  /**
+   * Returns whether the engine's container responses may need rewriting, because containers may
+   * have swarm networks or host-mode ports.
+   */
   boolean areNeeded() {
     return (!view.networks().isEmpty() && AddressPlan.overlays(view).isEmpty())
         || new TaskPorts(view).areNeeded();
   }
 
-  /** A request for a list of containers, or for events, in the terms of the engine. */
+  /**
+   * Adds the engine's names for swarm networks to the {@code network} filter of a container list or
+   * event request.
+   */
   public Request forEngine(Request request) {
     Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));
     if (!filters.containsKey(NETWORK)) {
@@ -63,7 +70,10 @@ public final class NetworkNames {
     return request.withParameter("filters", FilterJson.write(filters));
   }
 
-  /** What the engine tells of a container, for clients. */
+  /**
+   * Rewrites the engine's JSON for a container in place, and returns it. Swarm networks get their
+   * user-visible names and ids, host-mode ports are added, and internal settings are removed.
+   */
   public ObjectNode forClients(ObjectNode container) {
     new TaskPorts(view).addTo(container);
     ContainerAttachments.dropNameServerOfNode(container, container.at("/Config/Labels"));
@@ -80,7 +90,8 @@ public final class NetworkNames {
             options.remove(GuestServices.LABEL);
           }
           String address = known.path("IPAddress").asText();
-          if (!address.isEmpty()) { // an engine may tell one that the data plane has replaced
+          // The engine may report a MAC address that the data plane has since replaced.
+          if (!address.isEmpty()) {
             known.put("MacAddress", KernelDocker.linkAddress(Ip.parse(address)));
           }
           places.set(network.name(), known.put("NetworkID", network.id().toString()));
@@ -90,7 +101,10 @@ public final class NetworkNames {
     return container;
   }
 
-  /** The line of an event of the engine, for clients. */
+  /**
+   * Rewrites a line of the engine's event stream, so that an event about a swarm network has the
+   * network's user-visible name and id. Other lines are returned unchanged.
+   */
   public static byte[] eventForClients(byte[] line, Access access) {
     if (!new String(line, ISO_8859_1).contains("\"name\":\"" + KernelDocker.NETWORK_PREFIX)) {
       return line;
@@ -113,7 +127,7 @@ public final class NetworkNames {
     return line;
   }
 
-  /** The same for a list. */
+  /** Rewrites each entry of the engine's container list with {@link #forClients(ObjectNode)}. */
   public List<ObjectNode> forClients(Iterable<JsonNode> containers) {
     List<ObjectNode> known = new ArrayList<>();
     containers.forEach(each -> known.add(forClients((ObjectNode) each)));

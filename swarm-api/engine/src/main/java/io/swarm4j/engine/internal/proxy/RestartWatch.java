@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells when an engine may have been replaced: one of this machine when it closes an idle
- * connection, any other after a while. Thread-safe.
+ * Detects when the container engine may have been restarted or replaced. On a Unix socket, this
+ * class keeps an idle connection open and waits for the engine to close it. Over TCP, it assumes a
+ * restart every five seconds. This class is thread-safe.
  */
 final class RestartWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartWatch.class);
@@ -37,7 +38,7 @@ final class RestartWatch implements AutoCloseable {
     this.threads = threads;
   }
 
-  /** Completes when the engine may no longer be the one that runs now. */
+  /** Returns a stage that completes the next time the engine may have been restarted. */
   synchronized CompletionStage<?> next() {
     if (next.isDone() && !closed) {
       CompletableFuture<Boolean> restart = new CompletableFuture<>();
@@ -52,7 +53,11 @@ final class RestartWatch implements AutoCloseable {
     return next;
   }
 
-  /** Sends one request, because an engine that stops waits for connections that have sent none. */
+  /**
+   * Blocks until the engine closes an idle connection, and then completes the future. One ping is
+   * sent first, because an engine that shuts down waits for connections that have not sent a
+   * request yet.
+   */
   private void awaitEnd(CompletableFuture<Boolean> restart) {
     try (SocketChannel connection = SocketChannel.open(engine)) {
       connection.write(StandardCharsets.US_ASCII.encode(PING));

@@ -13,19 +13,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Adds the ports that tasks publish in host mode to what the engine tells of their containers. The
- * data plane carries them, so the engine does not know them.
+ * Adds the host-mode ports of tasks to the container engine's list and inspect responses. The
+ * swarm's data plane publishes these ports, so the engine does not know about them.
  */
 record TaskPorts(View view) {
 
-  /** Whether any container may have one. */
+  /** Returns whether any service publishes a port in host mode. */
   boolean areNeeded() {
     return view.services().stream()
         .flatMap(service -> service.endpoint().ports().stream())
         .anyMatch(port -> port.publishMode() == PortSpec.PublishMode.HOST);
   }
 
-  /** Completes an entry of a list of containers, or an inspection. */
+  /**
+   * Adds the host-mode ports of a running task to its container's list entry or inspect response.
+   */
   void addTo(ObjectNode container) {
     if (container.path("State").isObject()) {
       if (container.at("/State/Running").asBoolean()
@@ -38,7 +40,8 @@ record TaskPorts(View view) {
   }
 
   private List<PortSpec> ports(ObjectNode container, JsonNode labels) {
-    // There, a port is the machine's own or is published by the engine.
+    // Add nothing if the container is not a task, uses the host's network, or has ports that the
+    // engine itself publishes.
     if (!labels.has(EngineListing.TASK_LABEL)
         || container.at("/HostConfig/NetworkMode").asText().equals("host")
         || !container.path("Ports").findValues("PublicPort").isEmpty()
@@ -90,7 +93,10 @@ record TaskPorts(View view) {
     }
   }
 
-  /** Clients expect addresses, so the name of an interface counts as all of them. */
+  /**
+   * Returns the IP addresses that a port is bound to. Clients expect addresses, so a port that is
+   * bound only by interface name is reported as {@code 0.0.0.0}.
+   */
   private static List<String> addresses(PortSpec port) {
     List<String> addresses =
         port.bind().stream().filter(place -> place.matches("[0-9.]+|.*:.*:.*")).toList();

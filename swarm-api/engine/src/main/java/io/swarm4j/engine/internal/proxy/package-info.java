@@ -1,6 +1,8 @@
 /**
- * <strong>Not API.</strong> The proxy to the node's own container engine, for requests that are not
- * about the swarm.
+ * <strong>Not API.</strong> Proxies the requests that do not concern the swarm to the node's own
+ * container engine, and adds the swarm's networks and ports to the engine's responses.
+ *
+ * <p>Start with {@link io.swarm4j.engine.internal.proxy.EngineOutlet}.
  */
 @NullMarked
 package io.swarm4j.engine.internal.proxy;
