@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Formats the status reports of nodes, services and tasks for {@code explain}. */
+/** Formats the status reports of nodes, services and tasks for the {@code explain} command. */
 final class Accounts {
   private Accounts() {}
 
-  /** A line for each node and service. */
+  /**
+   * Returns a one-line status report for each node and service. Tenants get no reports about nodes.
+   */
   static String ofAll(Access access) {
     Swarm swarm = access.swarm();
     View view = swarm.view();
@@ -31,8 +33,9 @@ final class Accounts {
   }
 
   /**
-   * A line for each node, service or task with a name, id or unique id prefix; of a slot such as
-   * {@code web.1}, for its newest task.
+   * Returns a one-line status report for each node, service or task that matches a name, an id, or
+   * an id prefix of at least 12 characters. A slot name such as {@code web.1} matches the slot's
+   * newest task.
    */
   static String of(Access access, String name) {
     Swarm swarm = access.swarm();
@@ -66,7 +69,10 @@ final class Accounts {
     return access.isTenant() ? List.of() : access.swarm().nodes().list();
   }
 
-  /** A line break in a label or an error must not look like the line of another service. */
+  /**
+   * Joins reports with newlines. Each report is sanitized first, so that a line break in a label or
+   * error cannot look like the report of another service.
+   */
   private static String text(List<String> lines) {
     return String.join("\n", lines.stream().map(Printable::line).toList());
   }

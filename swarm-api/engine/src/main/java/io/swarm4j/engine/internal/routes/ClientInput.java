@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** The standard input of a hijacked connection as a stream, with backpressure. */
+/**
+ * Exposes the bytes that a client sends over a hijacked connection as a blocking {@link
+ * InputStream}. Reading from the connection pauses while more than 1 MiB is buffered.
+ */
 final class ClientInput extends InputStream implements WaitingInput {
   private static final int MUCH = 1 << 20;
 

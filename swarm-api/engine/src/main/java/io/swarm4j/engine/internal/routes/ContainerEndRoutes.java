@@ -19,9 +19,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Serves the {@code /containers} routes that end the container of a task, or wait for its end. */
+/**
+ * Serves the {@code /containers} routes that stop, restart, kill, remove or wait for the container
+ * of a task.
+ */
 public final class ContainerEndRoutes {
-  /** What the Engine API means by a negative grace period: it is never over. */
+  /**
+   * The grace period that replaces a negative timeout, which in the Engine API means to wait
+   * indefinitely.
+   */
   private static final Duration FOREVER = Duration.ofDays(365);
 
   private final Access access;
@@ -39,7 +45,10 @@ public final class ContainerEndRoutes {
         .later("DELETE", "/containers/{id}", DEPLOY, this::refuseRemoval);
   }
 
-  /** What has ended is replaced by its swarm, so that a restart is no more than that. */
+  /**
+   * Stops the container of a task. This method also serves restart requests, because the swarm
+   * replaces a stopped task.
+   */
   private CompletionStage<Response> stop(Call call) {
     Task task = find(call);
     if (call.query().get("signal") != null) {
@@ -86,7 +95,10 @@ public final class ContainerEndRoutes {
     return done -> Answers.noContent();
   }
 
-  /** Clients wait for the head of the answer before they do what may end the container. */
+  /**
+   * Serves {@code docker wait} with a streamed response. The headers must be sent immediately,
+   * because clients wait for them before they take the action that ends the container.
+   */
   private Response await(Call call) {
     Task task = find(call);
     String condition = call.query().get("condition", "not-running");

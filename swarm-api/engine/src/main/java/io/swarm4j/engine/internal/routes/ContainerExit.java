@@ -29,9 +29,10 @@ final class ContainerExit implements ChangeFeed.Listener {
   }
 
   /**
-   * Follows a task until the client goes away.
+   * Watches a task, and writes its exit code to the sink when the task terminates. The watch stops
+   * if the client disconnects.
    *
-   * @param removal whether to wait until nothing is left of it, too
+   * @param removal whether to wait until the task has also been deleted
    */
   static void tell(Swarm swarm, Task task, boolean removal, Sink sink) {
     new ContainerExit(swarm, task, removal, sink).follow();
@@ -59,7 +60,11 @@ final class ContainerExit implements ChangeFeed.Listener {
     follow();
   }
 
-  /** Whether it is over, which is told then. */
+  /**
+   * Sends the exit code and returns true if the awaited condition has been reached.
+   *
+   * @param now the current state of the task, or null if the task has been deleted
+   */
   private synchronized boolean check(@Nullable Task now) {
     if (now != null) {
       last = now;

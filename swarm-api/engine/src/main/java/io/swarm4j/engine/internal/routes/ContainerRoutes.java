@@ -37,7 +37,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Serves {@code /containers} for the containers of tasks. */
+/**
+ * Serves the routes that list and inspect containers. The containers of tasks are described from
+ * the swarm's state, or by the node's container engine if the node has one.
+ */
 public final class ContainerRoutes {
   private static final String[] FILTERS = {
     "ancestor",
@@ -87,7 +90,7 @@ public final class ContainerRoutes {
       return CompletableFuture.completedFuture(ofTasks(call, filters));
     }
     NetworkNames names = NetworkNames.of(access);
-    // The engine does not know all ports of tasks.
+    // Apply the publish filter here, because the engine does not know all ports of tasks.
     List<PortFilter> wanted =
         filters.get("publish").stream().map(ports -> PortFilter.parse("publish", ports)).toList();
     Call known = call.with(names.forEngine(withoutPublish(call.request())));
@@ -117,7 +120,8 @@ public final class ContainerRoutes {
     filters.get("publish").forEach(ports -> PortFilter.parse("publish", ports));
     filters.get("expose").forEach(ports -> PortFilter.parse("expose", ports));
     if (access.seat().isLeaderless() && (filters.has("node") || filters.has("scope"))) {
-      access.member().view(); // waits for a leader, or refuses: this node's share is no answer
+      // Wait for a leader or fail, because this node's own tasks would be an incomplete result.
+      access.member().view();
     }
     TaskContainers containers = TaskContainers.of(access);
     ContainerJson json = new ContainerJson(containers.view(), access.seat().time().now());
@@ -150,7 +154,10 @@ public final class ContainerRoutes {
     return summary;
   }
 
-  /** This node's unless {@code node=NAME} or {@code scope=swarm} asks for others. */
+  /**
+   * Returns the tasks whose containers are candidates for the list. These are this node's tasks,
+   * unless the filter {@code node=NAME} or {@code scope=swarm} selects other nodes.
+   */
   private List<Task> candidates(TaskContainers containers, Filters filters) {
     if (filters.has("node")) {
       Swarm swarm = access.member();
@@ -175,7 +182,7 @@ public final class ContainerRoutes {
         && (filters.matches("name", containers.name(task))
             || filters.matches("name", "/" + containers.name(task)))
         && filters.any("ancestor", image -> isOf(container.image(), image))
-        && !filters.has("annotation") // the containers of tasks have none
+        && !filters.has("annotation") // The containers of tasks have no annotations.
         && filters.is("status", state)
         && filters.is("exited", String.valueOf(exit == null ? 0 : exit))
         && filters.is("health", verdict)
@@ -211,7 +218,10 @@ public final class ContainerRoutes {
     return image.equals(wanted) || image.startsWith(wanted + ":") || image.startsWith(wanted + "@");
   }
 
-  /** Less than 0 if a container is older than another, more than 0 if it is younger. */
+  /**
+   * Compares the creation times of two containers. The result is negative if the container of
+   * {@code task} is older than the container named {@code other}, and positive if it is newer.
+   */
   private static int age(Task task, String other, TaskContainers containers) {
     return task.meta().createdAt().compareTo(containers.find(other).meta().createdAt());
   }

@@ -11,8 +11,8 @@ import io.swarm4j.engine.json.Json;
 import java.util.List;
 
 /**
- * The answer to {@code /system/df}: lists up to version 1.51, a summary for each type from 1.53 on,
- * and both in 1.52.
+ * Builds the response to {@code /system/df}. API versions up to 1.51 get lists of objects, versions
+ * from 1.53 get a summary for each object type, and version 1.52 gets both.
  */
 final class DiskUsage {
   private static final List<String> TYPES = List.of("image", "container", "volume", "build-cache");
@@ -44,9 +44,9 @@ final class DiskUsage {
   }
 
   /**
-   * Counts the items of one type; their sizes are not measured.
+   * Returns the usage summary for one object type. Sizes are not measured, and are reported as 0.
    *
-   * @param users where an item has the number of containers that use it
+   * @param users the JSON pointer to the number of containers that use an item
    */
   private static ObjectNode summary(ArrayNode items, String users, boolean verbose) {
     int active = 0;

@@ -22,9 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves what a registry has for a tag; clients write the digest into the specs that they send. A
- * client without a login gets the answer that the nodes would get when they pull: with the login of
- * a service of that repository, or with the node's own.
+ * Serves {@code /distribution/{name}/json}, which clients call to resolve an image tag to a digest
+ * before they send a service spec.
+ *
+ * <p>A client that sends no registry credentials gets the result that the nodes would get when they
+ * pull the image. The lookup then uses the credentials of a service with the same repository, or
+ * the node's own credentials.
  */
 record DistributionRoute(Access access) {
 
@@ -49,7 +52,11 @@ record DistributionRoute(Access access) {
                     : withStoredLogins(engine, name, answer));
   }
 
-  /** Some registries hide private images, and engines tell some refusals as their own failure. */
+  /**
+   * Returns whether a failed lookup may be due to missing credentials. Any status below 500 counts,
+   * because some registries report private images as not found. A server error counts if its
+   * message mentions authorization, because engines report some denials that way.
+   */
   private static boolean isDenial(Response.Whole answer) {
     return answer.status() < 500
         || Json.object(answer.body())

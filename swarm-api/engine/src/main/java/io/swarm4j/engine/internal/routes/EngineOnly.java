@@ -8,12 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The error responses, with remedies, to requests that only a container engine can serve. */
+/**
+ * Creates the error responses for requests that only a container engine can serve. Each message
+ * suggests an alternative.
+ */
 public final class EngineOnly {
   private static final String IMAGES =
       "nodes get the images of services by themselves: docker service create";
 
-  /** By the first part of the path. */
+  /** The suggested alternatives, keyed by the first segment of the request path. */
   private static final Map<String, String> REMEDIES =
       Map.ofEntries(
           Map.entry(
@@ -37,9 +40,10 @@ public final class EngineOnly {
   private EngineOnly() {}
 
   /**
-   * Why a request cannot be served.
+   * Returns the error for a request that no route matches and that only a container engine could
+   * serve.
    *
-   * @return null if it is none for an engine either
+   * @return the error, or null if the path is not one of a container engine either
    */
   public static @Nullable ApiException refusal(Request request, Access access) {
     List<String> path = request.segments();
@@ -52,11 +56,12 @@ public final class EngineOnly {
     String why =
         access.isTenant()
             ? "the Docker Engines of the nodes are closed to tenants"
-            : access.engine() != null // so the request is about a container of another node
+            // This node has an engine, so the request concerns a container on another node.
+            : access.engine() != null
                 ? "only the Docker Engine of the container's own node does that"
                 : "this node has no Docker Engine";
-    // Of what no engine is there for nothing can be found: a client that looks for a name continues
-    // elsewhere.
+    // Lookups get 404, so that a client that searches for a name continues with the next kind of
+    // object.
     boolean looksForOne = request.method().equals("GET") && path.size() > 1;
     return new ApiException(looksForOne ? 404 : access.isTenant() ? 403 : 501, why + "; " + remedy);
   }

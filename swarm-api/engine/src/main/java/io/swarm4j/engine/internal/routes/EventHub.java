@@ -16,11 +16,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Broadcasts events to all subscribers. Each event is written once, however many listen; a listener
- * that does not keep up is cut off, and notices. So are all if this manager misses events.
+ * Broadcasts the swarm's events to the clients of {@code /events}, and keeps the most recent events
+ * for replay. Each event is serialized once for all clients.
+ *
+ * <p>The connection of a client that falls too far behind is aborted, so that the client notices
+ * the gap. All connections are aborted if this manager misses events.
  */
 public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
-  /** Kept for those who ask for the past, as many as Docker keeps. */
+  /**
+   * The number of recent events that are kept for requests with {@code since}. Docker keeps the
+   * same number.
+   */
   private static final int KEPT = 256;
 
   private static final long MAX_PENDING = 1 << 20;
@@ -32,9 +38,9 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
   private boolean closed;
 
   /**
-   * A hub without listeners.
+   * Creates a hub without subscribers.
    *
-   * @param swarm is watched; null if the hub's owner passes the changes on
+   * @param swarm the swarm to watch, or null if the hub's owner passes changes to {@link #changed}
    */
   public EventHub(@Nullable Swarm swarm) {
     this.swarm = swarm;
@@ -85,9 +91,9 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
   }
 
   /**
-   * Sends events until the client goes away or the stream ends.
+   * Subscribes a client, and sends it the matching events until its stream ends.
    *
-   * @param since the past from then on comes first; null for none of it
+   * @param since the time from which retained events are replayed first, or null to replay none
    */
   synchronized void listen(Predicate<EventJson> filter, @Nullable Instant since, Sink sink) {
     sendPast(filter, since, sink);
@@ -96,7 +102,10 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
     sink.whenEnded(() -> remove(listener));
   }
 
-  /** Sends what has happened since a time. */
+  /**
+   * Sends the retained events since the given time that match the filter, without subscribing the
+   * client.
+   */
   synchronized void replay(Predicate<EventJson> filter, @Nullable Instant since, Sink sink) {
     sendPast(filter, since, sink);
   }

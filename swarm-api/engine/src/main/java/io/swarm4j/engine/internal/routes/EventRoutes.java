@@ -91,9 +91,10 @@ public final class EventRoutes {
   }
 
   /**
-   * Those of the node's engine, too; the swarm's continue if it is gone.
+   * Merges the events of the node's container engine into the stream. The swarm's events continue
+   * if the engine fails.
    *
-   * @param ended called when it has told all
+   * @param ended runs when the engine's stream has ended, or immediately if the node has no engine
    */
   private void addEngine(Call call, Sink sink, Runnable ended) {
     LocalEngine engine = access.engine();
@@ -121,7 +122,10 @@ public final class EventRoutes {
         && isFor(event, filters);
   }
 
-  /** Filters such as {@code service=web} concern events of that type only, and exclude others. */
+  /**
+   * Returns whether the event passes the object filters. A filter such as {@code service=web}
+   * matches only events of that object type, and excludes events of other types.
+   */
   private static boolean isFor(EventJson event, Filters filters) {
     boolean asked = false;
     for (String type : new String[] {"service", "node", "network", "secret", "config"}) {

@@ -69,13 +69,13 @@ public final class ExecRoutes {
     if (folder != null) {
       spec.workingDir(folder);
     }
-    body.text("containerId"); // which some clients repeat
+    body.text("containerId"); // Some clients repeat the container id in the body.
     body.flag("AttachStdout");
     body.flag("AttachStderr");
     body.flag("Detach");
     body.text("DetachKeys");
     body.numbers("ConsoleSize");
-    body.text("ContainerId"); // docker-java repeats what the path says
+    body.text("ContainerId"); // The docker-java client repeats the container id from the path.
     body.end();
     ExecSessions.Session session =
         sessions.create(task.id(), TaskContainers.id(task), spec.build());
@@ -117,7 +117,10 @@ public final class ExecRoutes {
     return Answers.done();
   }
 
-  /** Tasks have no terminal that a client could resize: theirs keeps its size. */
+  /**
+   * Validates a request to resize a task's terminal, and otherwise ignores the request. Clients
+   * cannot change the terminal size of a task's main process.
+   */
   private Response resizeTask(Call call) {
     TaskContainers.of(access).find(call.variable("id"));
     size(call);

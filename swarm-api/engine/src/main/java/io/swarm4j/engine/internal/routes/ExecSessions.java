@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of exec instances by id, whether created, running or ended. The oldest are
- * forgotten. Thread-safe.
+ * The registry of exec instances, keyed by id. It keeps the 1,000 most recently created instances,
+ * whether they are waiting to start, running or finished. This class is thread-safe.
  */
 public final class ExecSessions {
   private static final int KEPT = 1000;
@@ -25,7 +25,10 @@ public final class ExecSessions {
     this.chance = chance;
   }
 
-  /** Notes a command that is to be started. */
+  /**
+   * Registers a new exec instance with a random id, and evicts the oldest instance if the registry
+   * is full.
+   */
   synchronized Session create(TaskId task, String container, ExecSpec spec) {
     StringBuilder id = new StringBuilder();
     for (int i = 0; i < 4; i++) {
@@ -43,7 +46,11 @@ public final class ExecSessions {
     return sessions.containsKey(id);
   }
 
-  /** A command by its id. */
+  /**
+   * Returns the exec instance with the given id.
+   *
+   * @throws ApiException 404 if there is no such instance
+   */
   synchronized Session get(String id) {
     Session session = sessions.get(id);
     if (session == null) {
@@ -52,7 +59,9 @@ public final class ExecSessions {
     return session;
   }
 
-  /** One command. */
+  /**
+   * An exec instance, which is a command that a client has created in a task and can start once.
+   */
   static final class Session {
     private final String id;
     private final TaskId task;
@@ -93,7 +102,11 @@ public final class ExecSessions {
       return exitCode;
     }
 
-    /** It may be started once. */
+    /**
+     * Marks the exec instance as started.
+     *
+     * @throws ApiException 409 if the instance has been started before
+     */
     synchronized void begin() {
       if (begun) {
         throw new ApiException(409, "Error: Exec command " + id + " is already running");
@@ -101,7 +114,9 @@ public final class ExecSessions {
       begun = true;
     }
 
-    /** It was started. */
+    /**
+     * Stores the handle of the running command, and records the exit code when the command exits.
+     */
     void running(Interaction run) {
       synchronized (this) {
         interaction = run;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects a hijacked HTTP connection to the standard streams of a command or task. */
 final class Hijack {
-  /** Exit code of a command that never ran, or was cut off. */
+  /** The exit code that is reported for a command that failed to start or was interrupted. */
   static final int NOT_RUN = 126;
 
   private static final int STDOUT = 1;
@@ -22,10 +22,12 @@ final class Hijack {
   private Hijack() {}
 
   /**
-   * The answer that takes the connection over.
+   * Returns a response that hijacks the connection and attaches it to the standard streams of a
+   * command or task.
    *
-   * @param tty whether outputs go as they are; else they are framed with the number of their stream
-   * @param begin starts what the connection is handed to
+   * @param tty whether the output is sent raw. If false, it is framed in Docker's multiplexed
+   *     stream format.
+   * @param begin starts the command or attaches to the task, using the given streams
    */
   static Response response(boolean tty, Function<ExecStreams, Interaction> begin) {
     String type =
@@ -64,7 +66,10 @@ final class Hijack {
     out.end();
   }
 
-  /** One of the outputs; a client that does not keep up holds up the command, and nothing else. */
+  /**
+   * The standard output or standard error of a command. Writes block while the client is behind, so
+   * a slow client delays only its own command.
+   */
   private static final class FramedOutput extends OutputStream {
     private final Sink out;
     private final boolean tty;

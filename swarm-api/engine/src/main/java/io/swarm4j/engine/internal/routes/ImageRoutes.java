@@ -25,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves the image and disk usage routes from what tasks show, for runtimes without an image store.
+ * Serves the image, prune and disk usage routes. On a node without a container engine there is no
+ * image store, so the images are derived from the node's tasks.
  */
 public final class ImageRoutes {
   private final Access access;
@@ -62,7 +63,10 @@ public final class ImageRoutes {
     return tag.equals(wanted) || tag.substring(0, tag.lastIndexOf(':')).equals(wanted);
   }
 
-  /** The images that this node's tasks run or ran, by reference. */
+  /**
+   * Returns the JSON summaries of the images that this node's tasks use or have used, keyed by
+   * image reference.
+   */
   private Map<String, ObjectNode> images() {
     TaskContainers containers = TaskContainers.of(access);
     Map<String, ObjectNode> images = new TreeMap<>();
@@ -86,7 +90,10 @@ public final class ImageRoutes {
     return images;
   }
 
-  /** As Docker has it: what was pulled by digest has no tag. */
+  /**
+   * Returns the tag that Docker would show for an image reference. A reference with a digest has no
+   * tag, and a reference with neither gets {@code :latest}.
+   */
   private static String tag(String reference) {
     if (reference.contains("@")) {
       return "<none>:<none>";
@@ -112,7 +119,10 @@ public final class ImageRoutes {
     throw new ApiException(404, "No such image: " + name);
   }
 
-  /** Without an engine there is nothing that its tasks do not need. */
+  /**
+   * Returns a prune handler that reports that nothing was deleted. Without a container engine, the
+   * node has only the containers and images that its tasks need.
+   */
   private static Routes.AsyncHandler nothingPruned(String what) {
     Response report = Answers.json(Json.object().putNull(what).put("SpaceReclaimed", 0));
     return JsonStreams.pruning(call -> CompletableFuture.completedFuture(report));

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Answers that consist of several JSON objects, in the formats of version 1.52 and later. */
+/**
+ * Creates responses that consist of a sequence of JSON objects, in the formats that API version
+ * 1.52 introduced.
+ */
 final class JsonStreams {
   private static final String LINES = "application/jsonl";
   private static final String SEQUENCE = "application/json-seq";
@@ -28,9 +31,10 @@ final class JsonStreams {
   private JsonStreams() {}
 
   /**
-   * A stream in the format that the client's {@code Accept} header prefers.
+   * Returns a streamed response in the format that the client's {@code Accept} header prefers.
+   * Clients before API version 1.52 always get {@code application/json}.
    *
-   * @param source writes one line at a time
+   * @param source writes exactly one line in each call of {@link Sink#write}
    */
   static Response negotiated(Call call, Response.Source source) {
     boolean negotiates = call.version().hasAdditionsOf(52);
@@ -52,13 +56,16 @@ final class JsonStreams {
         chosen.equals(SEQUENCE) ? sink -> source.start(new Separated(sink)) : source);
   }
 
-  /** A prune route that knows {@code stream=true}: a line for each deletion, then the report. */
+  /**
+   * Adds support for {@code stream=true} to a prune route. The response then has one line for each
+   * deleted object, followed by the report.
+   */
   static Routes.AsyncHandler pruning(Routes.AsyncHandler route) {
     return call -> {
       if (!call.version().hasAdditionsOf(56) || !call.query().flag("stream")) {
         return route.apply(call);
       }
-      // An engine that takes part has to answer with its report alone.
+      // Remove the parameter, so that the node's container engine responds with a plain report.
       return route
           .apply(call.with(call.request().withParameter("stream", null)))
           .thenApply(
@@ -71,7 +78,8 @@ final class JsonStreams {
 
   private static byte[] progress(ObjectNode report) {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    for (JsonNode deleted : report) { // its one array names them; numbers have no elements
+    // The report's only array lists the deleted objects. Its numeric fields have no elements.
+    for (JsonNode deleted : report) {
       for (JsonNode name : deleted) {
         lines.writeBytes(
             Json.bytes(Json.object().put("id", name.asText()).put("status", "deleted")));
@@ -81,7 +89,7 @@ final class JsonStreams {
     return lines.toByteArray();
   }
 
-  /** Puts the record separator of RFC 7464 before each line. */
+  /** A sink that prefixes each line with the record separator of RFC 7464. */
   private static final class Separated extends ForwardingSink {
     Separated(Sink sink) {
       super(sink);

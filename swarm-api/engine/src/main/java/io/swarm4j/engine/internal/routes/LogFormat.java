@@ -17,11 +17,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wire format of log lines.
+ * Encodes log lines in the wire format of the Engine API.
  *
- * @param frames whether each line is framed with the number of its stream
- * @param timestamps whether each begins with its time
- * @param details whether each tells which task, service and node it comes from
+ * @param frames whether each line is framed in Docker's multiplexed stream format
+ * @param timestamps whether each line begins with its timestamp
+ * @param details whether each line names the node, service and task that produced it
  */
 record LogFormat(boolean frames, boolean timestamps, boolean details) {
   private static final DateTimeFormatter NANOSECONDS =
@@ -35,7 +35,10 @@ record LogFormat(boolean frames, boolean timestamps, boolean details) {
         entry.at(), entry.stream(), from.node(), from.service(), from.task(), entry.bytes());
   }
 
-  /** What is missing, as a line of the task that it belongs to: clients read nothing else. */
+  /**
+   * Encodes a warning about missing log lines as a standard error line of the affected task,
+   * because Docker clients can display only log lines.
+   */
   byte[] line(Instant at, ServiceId service, LogGap gap) {
     byte[] text = LogGap.warning(List.of(gap)).getBytes(UTF_8);
     return line(at, Stream.STDERR, gap.node(), service, gap.task(), text);
@@ -77,7 +80,10 @@ record LogFormat(boolean frames, boolean timestamps, boolean details) {
     return stream == Stream.STDOUT ? 1 : 2;
   }
 
-  /** A frame of the multiplexed stream: number of the stream, three zeros, length, content. */
+  /**
+   * Wraps content in a frame of Docker's multiplexed stream format. The header has the stream
+   * number, three zero bytes, and the length as a big-endian 32-bit integer.
+   */
   static byte[] frame(int stream, byte[] content) {
     byte[] frame = new byte[HEADER + content.length];
     frame[0] = (byte) stream;

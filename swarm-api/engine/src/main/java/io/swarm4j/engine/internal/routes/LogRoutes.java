@@ -61,7 +61,10 @@ public final class LogRoutes {
     return ofTask(call, swarm, task);
   }
 
-  /** Only of containers Docker sends everything if it does not understand how much is wanted. */
+  /**
+   * Rejects an invalid {@code tail} parameter. Docker does this for service and task logs, whereas
+   * for container logs it sends all lines.
+   */
   private static void requireTail(Call call) {
     if (!call.query().get("tail", "all").matches("|all|\\d{1,9}")) {
       throw new ApiException(400, "tail value must be a positive integer or \"all\"");

@@ -16,10 +16,10 @@ final class LogSender implements LogReceiver {
   private final Time time;
 
   /**
-   * For one client.
+   * Creates a sender for one client.
    *
-   * @param service whose tasks it reads
-   * @param time says when it was noticed that something is missing
+   * @param service the service whose task logs are sent
+   * @param time the clock for the timestamps of warnings about missing lines
    */
   LogSender(Sink sink, LogFormat format, ServiceId service, Time time) {
     this.sink = sink;

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves {@code /healthz}, {@code /readyz} and {@code /metrics} for monitoring.
  *
- * @param metrics writes them in the text format of Prometheus; null where there are none
+ * @param metrics returns the metrics in the Prometheus text format, or null if the node has no
+ *     metrics
  */
 public record MonitorRoutes(NodeSeat seat, @Nullable Supplier<String> metrics) {
 
-  /** Answers a request; null if it is for something else. */
+  /** Returns the response to a monitoring request, or null if the request has another path. */
   public @Nullable Response answer(Request request) {
     List<String> path = request.segments();
     if (path.size() != 1) {

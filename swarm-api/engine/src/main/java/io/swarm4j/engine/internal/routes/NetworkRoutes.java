@@ -63,7 +63,7 @@ public final class NetworkRoutes {
     }
   }
 
-  /** The swarm's, and those of the node's engine. */
+  /** Lists the networks of the swarm together with the networks of the node's container engine. */
   private CompletionStage<Response> list(Call call) {
     Filters filters = call.filters("dangling", "driver", "id", "label", "name", "scope", "type");
     filters.allow("type", Set.of("builtin", "custom"));
@@ -75,7 +75,8 @@ public final class NetworkRoutes {
             .filter(network -> filters.matches("name", network.name()))
             .filter(network -> filters.labels("label", network.spec().labels()))
             .filter(network -> filters.is("scope", "swarm"))
-            .filter(network -> filters.is("type", "custom")) // Docker counts ingress, too
+            // Docker also treats the ingress network as custom.
+            .filter(network -> filters.is("type", "custom"))
             .filter(
                 network ->
                     !filters.has("dangling")
@@ -90,7 +91,10 @@ public final class NetworkRoutes {
                     Answers.json(withoutOwn(theirs).addAll(Json.list(found, NetworkJson::write))));
   }
 
-  /** The engine has a network of its own for each that the swarm has on this node. */
+  /**
+   * Filters out the engine's local networks that implement swarm networks on this node, so that no
+   * network is listed twice.
+   */
   private static ArrayNode withoutOwn(ArrayNode theirs) {
     ArrayNode others = Json.array();
     theirs.forEach(
@@ -102,7 +106,7 @@ public final class NetworkRoutes {
     return others;
   }
 
-  /** Whether no service refers to a network. */
+  /** Returns whether no service refers to the network. */
   private static boolean isDangling(Network network, @Nullable Swarm swarm) {
     return swarm == null
         || swarm.view().services().stream()
@@ -111,12 +115,18 @@ public final class NetworkRoutes {
             .noneMatch(wish -> network.equals(NetworkLookup.find(swarm.view(), wish.network())));
   }
 
-  /** Whether a client that asks for a network may mean one of the swarm. */
+  /**
+   * Returns whether the request may refer to a swarm network, which is the case if its {@code
+   * scope} parameter is absent or {@code swarm}.
+   */
   public static boolean isOfSwarm(Request request) {
     return List.of("", "swarm").contains(request.query().get("scope", ""));
   }
 
-  /** A network that a node knows though it has no way to the swarm's state. */
+  /**
+   * Looks up a network among those that the node knows locally, which also works without access to
+   * the swarm's state. Returns null if no network matches.
+   */
   public static @Nullable Network knownHere(Access access, String reference) {
     return access.networks().stream()
         .filter(each -> NetworkLookup.isMeant(each, reference))
@@ -144,7 +154,10 @@ public final class NetworkRoutes {
     return Answers.json(json);
   }
 
-  /** As Docker counts: the addresses of the subnet itself, its gateway and broadcast are in use. */
+  /**
+   * Adds the address usage of each subnet to a network's JSON. As in Docker, the network address,
+   * the gateway and the IPv4 broadcast address count as in use.
+   */
   private static void addStatus(ObjectNode json, Network network, View view) {
     ObjectNode subnets = json.putObject("Status").putObject("IPAM").putObject("Subnets");
     List<PoolUsage> usage = Holdings.of(view).usage(network);
@@ -194,11 +207,15 @@ public final class NetworkRoutes {
     if (!leavesByItself(call, access)) {
       throw Objects.requireNonNull(EngineOnly.refusal(call.request(), access));
     }
-    find(access.member(), call.variable("id")); // or says that there is none
+    find(access.member(), call.variable("id")); // This throws if the network does not exist.
     return Answers.done();
   }
 
-  /** Clients empty a network before they remove it; a task that is told to end leaves by itself. */
+  /**
+   * Returns whether a disconnect request names the container of a task that is shutting down.
+   * Clients disconnect all containers before they remove a network, and such a task leaves the
+   * network automatically.
+   */
   public static boolean leavesByItself(Call call, Access access) {
     String reference = call.body().text("Container", "");
     TaskContainers containers = TaskContainers.of(access);
@@ -218,10 +235,15 @@ public final class NetworkRoutes {
     return found;
   }
 
-  /** The engine's first: if it refuses, nothing is removed; if it is silent, ours still are. */
+  /**
+   * Removes unused networks, first from the node's container engine and then from the swarm. If the
+   * engine rejects the request, nothing is removed. If the engine is unreachable, the swarm's
+   * networks are still pruned.
+   */
   private CompletionStage<Response> prune(Call call) {
     Filters filters = call.filters("label", "label!", "until");
-    Swarm swarm = access.isCutOff() ? null : access.swarm(); // a worker has no networks to remove
+    // A worker cannot remove swarm networks.
+    Swarm swarm = access.isCutOff() ? null : access.swarm();
     Instant before = before(filters, access.seat().time().now());
     LocalEngine engine = access.engine();
     CompletionStage<ObjectNode> theirs =
@@ -237,8 +259,11 @@ public final class NetworkRoutes {
   }
 
   /**
-   * The engine counts the networks that stand for the swarm's as unused while their containers are
-   * stopped. It spares only what has all labels that are named, so none is added to the client's.
+   * Adds a {@code label!} filter that keeps the engine from pruning the local networks that
+   * implement swarm networks. The engine considers them unused while their containers are stopped.
+   *
+   * <p>A client's own {@code label!} filter is left unchanged, because the engine spares only the
+   * networks that have all listed labels.
    */
   private static Call sparingOurs(Call call) {
     Map<String, Set<String>> filters = FilterJson.read(call.query().get("filters", ""));
@@ -277,7 +302,9 @@ public final class NetworkRoutes {
     return removed;
   }
 
-  /** One that is used stays: that is what pruning means. */
+  /**
+   * Removes a network and adds its name to {@code removed}. A network that is in use is skipped.
+   */
   private static CompletionStage<ArrayNode> removeIfUnused(
       Swarm swarm, Network network, ArrayNode removed) {
     return swarm

@@ -62,7 +62,10 @@ public final class NodeRoutes {
     return Answers.json(Json.list(found, node -> NodeJson.write(node, view.cluster())));
   }
 
-  /** The CLI shows the progress of a service by its tasks on nodes that are not down. */
+  /**
+   * Returns the nodes that have tasks in the view. Tenants may see these nodes, because the docker
+   * CLI's progress display counts only tasks on nodes that are not down.
+   */
   private static List<Node> withTasks(View view) {
     return view.tasks().stream()
         .map(Task::nodeId)

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves the operator commands that extend the Docker Engine API. The answers are plain text for
- * people.
+ * Serves the operator commands under {@code /swarm4j} that extend the Docker Engine API, such as
+ * {@code doctor}, {@code explain} and {@code backup}. The responses are human-readable plain text.
  */
 public final class OperatorRoutes {
   private final Access access;
@@ -50,7 +50,10 @@ public final class OperatorRoutes {
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
 
-  /** Names all that is wrong, a line each. */
+  /**
+   * Runs the {@code doctor} checks, and responds with one line for each problem, or with {@code ok}
+   * if there is none.
+   */
   private CompletionStage<Response> examine(boolean repair) {
     List<String> found = new ArrayList<>(access.seat().troubles());
     Swarm whole = found.isEmpty() ? access.seat().swarm() : null;
@@ -88,7 +91,10 @@ public final class OperatorRoutes {
             });
   }
 
-  /** The services whose tasks get no network, address or port. */
+  /**
+   * Returns a message for each service whose tasks are waiting for the allocation of a network,
+   * address or port.
+   */
   private static List<String> shortages(View view) {
     return view.tasks().stream()
         .filter(

@@ -66,7 +66,10 @@ public final class PayloadRoutes {
     return Answers.list(found, PayloadJson::write);
   }
 
-  /** {@code name} matches prefixes, {@code names} whole names, as in Docker. */
+  /**
+   * Returns whether a secret or config passes the id and name filters. As in Docker, {@code name}
+   * matches prefixes and {@code names} matches whole names.
+   */
   private static boolean matches(Filters filters, String id, String name) {
     Set<String> names = filters.get("names");
     Predicate<String> whole = name::equals;
@@ -118,7 +121,10 @@ public final class PayloadRoutes {
         .thenApply(secret -> Answers.done());
   }
 
-  /** What a client finds has no data; here they are compared with those that it sends. */
+  /**
+   * Returns the stored secret including its data, which the lookup API omits. An update needs the
+   * data to verify that the client has not changed it.
+   */
   private static Secret whole(Swarm swarm, Secret shown) {
     Secret stored = swarm.view().secret(shown.id());
     return stored == null ? shown : stored;

@@ -9,14 +9,20 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the parts of a policy, such as {@code ports=80,8000-8999}. */
+/**
+ * Parses and formats a scope policy as {@code PART=VALUE} settings, such as {@code
+ * ports=80,8000-8999}.
+ */
 final class PolicyText {
   private static final List<String> PARTS =
       List.of("ports", "images", "nodes", "constraints", "local-data");
 
   private PolicyText() {}
 
-  /** The same policy with some parts replaced; an empty value inherits that part. */
+  /**
+   * Returns a copy of a policy with the given {@code PART=VALUE} settings applied. An empty value
+   * clears that part, so that a scope inherits it.
+   */
   static ScopePolicy change(@Nullable ScopePolicy present, List<String> settings) {
     ScopePolicy policy = Objects.requireNonNullElse(present, ScopePolicy.NONE);
     for (String setting : settings) {
@@ -56,7 +62,10 @@ final class PolicyText {
     return new ApiException(400, "invalid policy '" + setting + "': give " + accepted);
   }
 
-  /** A line for each part, as {@link #change} reads it. */
+  /**
+   * Formats a policy with one {@code PART=VALUE} line for each part, in the syntax that {@link
+   * #change} accepts.
+   */
   static String write(ScopePolicy policy) {
     MovePolicy.LocalData data = policy.localData();
     return String.join(

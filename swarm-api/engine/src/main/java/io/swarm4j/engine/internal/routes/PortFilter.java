@@ -8,15 +8,18 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A port filter, such as {@code 80}, {@code 53/udp} or {@code 8000-8010/tcp}. */
+/**
+ * A value of the {@code publish} or {@code expose} filter of a container list, such as {@code 80},
+ * {@code 53/udp} or {@code 8000-8010/tcp}.
+ */
 record PortFilter(Protocol protocol, int first, int last) {
   private static final Pattern TEXT =
       Pattern.compile("(?<first>\\d{1,5})(-(?<last>\\d{1,5}))?(/(?<protocol>[a-zA-Z]+))?");
 
   /**
-   * Reads one value of a filter.
+   * Parses a port or port range with an optional protocol, which defaults to TCP.
    *
-   * @throws ApiException 400 if it names no ports
+   * @throws ApiException 400 if the text is malformed
    */
   static PortFilter parse(String key, String text) {
     Matcher parts = TEXT.matcher(text);
@@ -40,7 +43,7 @@ record PortFilter(Protocol protocol, int first, int last) {
             Arrays.toString(Protocol.values()).toLowerCase(Locale.ROOT)));
   }
 
-  /** Whether an entry of a list of containers publishes such a port. */
+  /** Returns whether an entry of a container list publishes a port that matches this filter. */
   boolean findsIn(JsonNode container) {
     for (JsonNode port : container.path("Ports")) {
       if (port.path("Type").asText().equalsIgnoreCase(protocol.name())

@@ -16,7 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads and writes the limits of a quota, such as {@code cpu=0.5} and {@code memory=4g}. */
+/**
+ * Parses and formats the limits of a scope quota, such as {@code cpu=0.5} and {@code memory=4g}.
+ */
 final class QuotaText {
   private static final String UNITS = "kmgt";
   private static final Pattern AMOUNT =
@@ -24,7 +26,10 @@ final class QuotaText {
 
   private QuotaText() {}
 
-  /** The same quota with some limits set, or lifted by {@code unlimited}. */
+  /**
+   * Returns a copy of a quota with the given {@code RESOURCE=AMOUNT} limits applied. The amount
+   * {@code unlimited} removes a limit.
+   */
   static ScopeQuota change(ScopeQuota quota, List<String> limits) {
     Map<Resource, Long> changed = new EnumMap<>(Resource.class);
     changed.putAll(quota.limits());
@@ -88,7 +93,10 @@ final class QuotaText {
     return new ApiException(400, "invalid quota '" + limit + "': give " + accepted);
   }
 
-  /** All limits in one line, as {@link #change} reads them. */
+  /**
+   * Formats a quota as a comma-separated list of {@code RESOURCE=AMOUNT} limits, or as {@code
+   * unlimited} if it has no limits.
+   */
   static String write(ScopeQuota quota) {
     return quota.limits().isEmpty()
         ? "unlimited"

@@ -23,7 +23,9 @@ final class RandomNames {
     this.chance = chance;
   }
 
-  /** A name that is not taken; with a number once the words alone do not do. */
+  /**
+   * Returns a random name that is not taken. A number is appended if the first attempt is taken.
+   */
   String next(Predicate<String> taken) {
     String name = words();
     for (int attempt = 1; taken.test(name); attempt++) {

@@ -15,18 +15,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the registry credentials in the header {@code X-Registry-Auth}: JSON in base64 of either
- * alphabet.
+ * Parses the registry credentials in the {@code X-Registry-Auth} header, which is JSON encoded in
+ * standard or URL-safe Base64.
  */
 final class RegistryHeader {
   static final String NAME = "X-Registry-Auth";
 
-  /** What says nothing: clients send an empty object where their user is not logged in. */
+  /**
+   * The decoded header values that mean no credentials. Clients send an empty object if the user is
+   * not logged in.
+   */
   private static final List<String> NOTHING = List.of("", "{}", "null");
 
   private RegistryHeader() {}
 
-  /** Whether a request comes without a login. */
+  /** Returns whether the request has no usable registry credentials. */
   static boolean isAbsent(Call call) {
     try {
       Payload login = of(call);
@@ -35,11 +38,15 @@ final class RegistryHeader {
               .map(Json.object(login.bytes())::path)
               .allMatch(value -> value.asText().isEmpty());
     } catch (ApiException malformed) {
-      return true; // engines ignore it
+      return true; // Container engines also ignore a malformed header.
     }
   }
 
-  /** The login that a new service comes with; null if there is none. */
+  /**
+   * Returns the registry credentials of a request, or null if the header is absent or empty.
+   *
+   * @throws ApiException 400 if the header is malformed
+   */
   static @Nullable Payload of(Call call) {
     String header = call.request().header(NAME);
     if (header == null || header.isBlank()) {
@@ -55,11 +62,16 @@ final class RegistryHeader {
       return new Payload(login);
     } catch (IllegalArgumentException | InvalidSpecException malformed) {
       throw new ApiException(
-          400, "invalid " + NAME + " header: expected a JSON object in base64"); // not its content
+          // The message omits the header's value, which may contain a password.
+          400, "invalid " + NAME + " header: expected a JSON object in base64");
     }
   }
 
-  /** The login of an updated service: a new one, or the one that the client wants kept. */
+  /**
+   * Returns the registry credentials for a service update. These come from the request's header if
+   * it has any, and otherwise from the current or previous spec, as {@code registryAuthFrom}
+   * selects.
+   */
   static @Nullable Payload of(Call call, Service present) {
     Payload given = of(call);
     if (given != null) {

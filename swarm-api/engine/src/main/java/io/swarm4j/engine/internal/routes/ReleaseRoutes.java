@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells routers the names and weights of each service's releases. A router that keeps its
- * connections has to divide the requests itself.
+ * Serves the host names and traffic weights of each service's stable and canary releases, for
+ * reverse proxies such as Traefik. A proxy that reuses connections must split the requests between
+ * the releases itself.
  */
 public final class ReleaseRoutes {
   private static final int WHOLE = 100;
@@ -40,7 +41,10 @@ public final class ReleaseRoutes {
         .get("/swarm4j/releases/traefik", READ, call -> Answers.json(traefik()));
   }
 
-  /** Routers belong to the default scope, and serve all scopes. */
+  /**
+   * Returns the state from which releases are listed. A caller of the default scope gets the
+   * services of all scopes, because reverse proxies run in the default scope and serve all tenants.
+   */
   private View view() {
     return isOfNamedScope() ? access.swarm().view() : Confinement.whole(access.swarm().view());
   }
@@ -57,7 +61,10 @@ public final class ReleaseRoutes {
         .toList();
   }
 
-  /** By host name, in percent; without those that get nothing. */
+  /**
+   * Returns the percentage of traffic for the stable and the canary release of a service, keyed by
+   * host name. A release without traffic is omitted.
+   */
   private Map<String, Integer> weights(View view, Service service) {
     List<Task> serving =
         service.canarySlots().isEmpty()
@@ -87,7 +94,10 @@ public final class ReleaseRoutes {
     return all;
   }
 
-  /** Services alone: which requests lead to them is not for tenants to say. */
+  /**
+   * Returns a dynamic configuration for Traefik's HTTP provider. It defines only services and no
+   * routers, because tenants must not control which requests reach their services.
+   */
   private ObjectNode traefik() {
     View view = view();
     ObjectNode services = Json.object();
@@ -106,13 +116,16 @@ public final class ReleaseRoutes {
       }
     }
     ObjectNode configuration = Json.object();
-    if (!services.isEmpty()) { // Traefik refuses an empty section
+    if (!services.isEmpty()) { // Traefik rejects an empty section.
       configuration.putObject("http").set("services", services);
     }
     return configuration;
   }
 
-  /** The port of Traefik's own label; 0 without one. */
+  /**
+   * Returns the port in the service's {@code traefik.http.services.NAME.loadbalancer.server.port}
+   * label, or 0 if there is no valid label.
+   */
   private static int port(ServiceSpec spec) {
     return spec.labels().entrySet().stream()
         .filter(label -> label.getKey().matches(TRAEFIK_PORT))

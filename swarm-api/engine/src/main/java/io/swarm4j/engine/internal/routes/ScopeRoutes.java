@@ -29,8 +29,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Serves the operator's commands for scopes and their certificates. The answers are plain text for
- * people, but for a new certificate.
+ * Serves the operator commands for scopes and client certificates. The responses are human-readable
+ * plain text, except that a newly issued certificate is returned as JSON.
  */
 public final class ScopeRoutes {
   private static final int FINGERPRINT = 12;
@@ -86,7 +86,8 @@ public final class ScopeRoutes {
   private Response update(Call call) {
     String name = required(call, "name");
     List<String> limits = limits(call);
-    QuotaText.change(scopes().get(name).quota(), limits); // refuses what is malformed
+    // Validate the limits before the change is submitted.
+    QuotaText.change(scopes().get(name).quota(), limits);
     ScopesApi scopes = (ScopesApi) scopes();
     ScopeQuota quota =
         scopes
@@ -100,7 +101,10 @@ public final class ScopeRoutes {
     return call.query().values().getOrDefault("quota", List.of());
   }
 
-  /** Changes the policy of a scope, or without a name the swarm's, and shows what is in force. */
+  /**
+   * Applies the requested settings to a scope's policy, and responds with the effective policy.
+   * Without a {@code name} parameter, the request applies to the swarm-wide policy.
+   */
   private Response policy(Call call) {
     String name = call.query().get("name");
     List<String> settings = call.query().values().getOrDefault("set", List.of());
@@ -163,7 +167,11 @@ public final class ScopeRoutes {
     return table(certificates().revoke(required(call, "scope"), required(call, "name")).stream());
   }
 
-  /** Also for the scope, which may be empty: to forget it must not make an operator. */
+  /**
+   * Returns a mandatory query parameter, which may be empty. The scope parameter is mandatory too,
+   * so that omitting it cannot accidentally issue a certificate for the default scope, whose
+   * administrators are operators.
+   */
   private static String required(Call call, String parameter) {
     String value = call.query().get(parameter);
     if (value == null) {

@@ -34,7 +34,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code /services}. */
+/**
+ * Serves {@code /services}: lists, creates, inspects, updates and removes services.
+ *
+ * <p>The handlers run on the thread that dispatches the request. They convert JSON with {@link
+ * ServiceSpecJson}, and then call the same Java API as an application does. Writes complete
+ * asynchronously.
+ *
+ * <p>The main state is a cache of serialized services, which makes repeated list requests cheap. To
+ * limit memory use, lists for tenants and very large lists bypass the cache and are streamed.
+ */
 public final class ServiceRoutes {
   private static final long MAX_CACHED = HeapShare.of(32, 1 << 20, Long.MAX_VALUE);
 
@@ -72,7 +81,8 @@ public final class ServiceRoutes {
     if (!access.isTenant() && found.stream().mapToLong(Footprint::of).sum() <= MAX_CACHED) {
       return SwapFields.answer(call, texts.list(found, counts, view));
     }
-    // Cached texts would add up over all scopes, or crowd out the state.
+    // Bypass the cache. One cache for each scope, or one very large cache, would take memory that
+    // the swarm's state needs.
     return Answers.texts(found, each -> SwapFields.forClient(call, text(each, counts, view)));
   }
 
@@ -95,7 +105,8 @@ public final class ServiceRoutes {
     body.end();
     return swarm
         .services()
-        .asGiven() // a client asks for the digest by itself, unless its user does not want that
+        // The client resolves the image digest itself, unless its user has disabled that.
+        .asGiven()
         .createAsync(with(login, spec))
         .thenApply(
             service ->
@@ -105,7 +116,7 @@ public final class ServiceRoutes {
                         Json.object().put("ID", service.id().toString()), warnings(body, spec))));
   }
 
-  @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
+  @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
   private static ServiceSpec with(@Nullable Payload login, ServiceSpec spec) {
     return spec.withRegistryLogin(login);
   }
@@ -145,7 +156,8 @@ public final class ServiceRoutes {
     String rollback = call.query().get("rollback", "");
     if (rollback.equals("previous")) {
       return swarm.services().rollbackAsync(id, version).thenApply(service -> updated(List.of()));
-    } else if (!rollback.isEmpty() && !rollback.equals("none")) { // CLI 29 says that
+      // Version 29 of the docker CLI sends "none".
+    } else if (!rollback.isEmpty() && !rollback.equals("none")) {
       throw new ApiException(400, "unrecognized rollback option " + rollback);
     }
     Payload login = RegistryHeader.of(call, present);
@@ -172,8 +184,8 @@ public final class ServiceRoutes {
   }
 
   /**
-   * Clients mean a name as it is written; and what stands for a container of an engine is no
-   * service to them.
+   * Returns the service that the request's path refers to by exact name or id prefix. The
+   * placeholder services of standalone containers are hidden from Docker clients.
    */
   private static Service find(Swarm swarm, Call call) {
     String reference = call.variable("id");

@@ -4,11 +4,11 @@ import io.swarm4j.engine.internal.ApiException;
 import java.util.List;
 import java.util.Locale;
 
-/** Parses signal names and numbers: {@code SIGHUP}, {@code hup} or {@code 1}. */
+/** Parses signal names and numbers, such as {@code SIGHUP}, {@code hup} or {@code 1}. */
 final class Signals {
   static final String KILL = "KILL";
 
-  /** Those of Linux, from 1 on. */
+  /** The names of the Linux signals in numerical order, starting with signal 1. */
   private static final List<String> NAMES =
       List.of(
           "HUP", "INT", "QUIT", "ILL", "TRAP", "ABRT", "BUS", "FPE", KILL, "USR1", "SEGV", "USR2",
@@ -17,7 +17,10 @@ final class Signals {
 
   private Signals() {}
 
-  /** The name without prefix; KILL if nothing is given. */
+  /**
+   * Returns the upper-case name of a signal without the {@code SIG} prefix, or {@code KILL} for an
+   * empty string.
+   */
   static String name(String given) {
     if (given.isEmpty()) {
       return KILL;

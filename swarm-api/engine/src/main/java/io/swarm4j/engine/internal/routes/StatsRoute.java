@@ -28,7 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code /containers/{id}/stats} for the tasks of all nodes, from their usage. */
+/**
+ * Serves {@code /containers/{id}/stats} for tasks on any node, based on the swarm's resource usage
+ * reports.
+ */
 public final class StatsRoute {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final String NEVER = "0001-01-01T00:00:00Z";
@@ -71,7 +74,10 @@ public final class StatsRoute {
             });
   }
 
-  /** The samples of one task for one client. */
+  /**
+   * Samples the resource usage of one task for one client, and formats the samples as Docker's
+   * statistics.
+   */
   private final class Reading {
     private final Swarm swarm = access.member();
     private final Loop loop = timers.get();
@@ -124,7 +130,10 @@ public final class StatsRoute {
       sink.whenReady(() -> follow(sink, now));
     }
 
-    /** A sample that fails is left out, as while another manager is elected. */
+    /**
+     * Streams the next sample after {@link #PERIOD}. A failed sample is skipped, for example during
+     * a leader election. The stream ends when the task no longer exists.
+     */
     private void follow(Sink sink, UsageReport last) {
       next()
           .whenComplete(
@@ -158,7 +167,11 @@ public final class StatsRoute {
       return json;
     }
 
-    /** Clients divide the task's time by the machine's, and multiply by its processors. */
+    /**
+     * Returns the CPU statistics of a sample. Clients divide the task's CPU time by the system's
+     * CPU time and multiply by the number of CPUs, so the system time is reported as the elapsed
+     * time multiplied by the number of CPUs.
+     */
     private ObjectNode cpu(@Nullable UsageReport report) {
       ObjectNode json = Json.object();
       json.putObject("cpu_usage")

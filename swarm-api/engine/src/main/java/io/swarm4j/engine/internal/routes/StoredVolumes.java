@@ -26,9 +26,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm's volumes as a manager shows them beside those of its own node. A plain name means the
- * volume on this node or, if there is none, the only one in the swarm; all others are listed as
- * {@code name@node}.
+ * A snapshot of the volumes that the swarm tracks, which a manager lists together with the volumes
+ * of its own node.
+ *
+ * <p>A plain name refers to the volume on this node or, if this node has none, to the only volume
+ * of that name in the swarm. All other volumes are listed as {@code name@node}.
  */
 final class StoredVolumes {
   private final @Nullable Swarm swarm;
@@ -36,7 +38,10 @@ final class StoredVolumes {
   private final String self;
   private final List<Volume> all;
 
-  /** None on a worker, or on a manager without a leader. */
+  /**
+   * Takes a snapshot of the swarm's volumes. The snapshot is empty on a worker, and on a manager
+   * without a leader.
+   */
   StoredVolumes(Access access) {
     swarm = access.isManager() && !access.seat().isLeaderless() ? access.joined() : null;
     view = swarm == null ? View.EMPTY : swarm.view();
@@ -48,7 +53,7 @@ final class StoredVolumes {
     return volume.home().toString().equals(self);
   }
 
-  /** This node's volume of a name. */
+  /** Returns the volume with the given name on this node, or null if there is none. */
   @Nullable Volume here(String name) {
     return all.stream()
         .filter(each -> isHere(each) && each.name().equals(name))
@@ -57,9 +62,10 @@ final class StoredVolumes {
   }
 
   /**
-   * The volume that a client names; null if there is none.
+   * Returns the volume that a client's name refers to, preferring the volume on this node. Returns
+   * null if there is none.
    *
-   * @throws ConflictException if several other nodes have one of that name
+   * @throws ConflictException if several other nodes have a volume with that name
    */
   @Nullable Volume find(String name) {
     Volume own = here(name);
@@ -71,8 +77,9 @@ final class StoredVolumes {
   }
 
   /**
-   * Releases a volume, unless the removal of its data has done so. Where volumes are not stored
-   * yet, those of this node need no release.
+   * Removes a volume from the swarm's state. Nothing is done for a volume on this node that the
+   * state does not contain, either because deleting its data has already released it, or because
+   * the swarm's feature level does not store volumes yet.
    */
   CompletionStage<?> release(@Nullable Volume volume) {
     return swarm == null
@@ -82,7 +89,11 @@ final class StoredVolumes {
         : remove(swarm.volumes(), volume);
   }
 
-  /** A tenant has no other way to delete data. Scopes of version 0.3.0 keep theirs. */
+  /**
+   * Deletes a tenant's volume with its data, because a tenant has no other way to delete the data.
+   * Volumes of the default scope, and of scopes from version 0.3.0, are only released and keep
+   * their data.
+   */
   private CompletionStage<?> remove(SwarmVolumes volumes, Volume volume) {
     Scope scope = view.scopeNamed(volume.scope());
     String id = volume.id().toString();
@@ -92,9 +103,10 @@ final class StoredVolumes {
   }
 
   /**
-   * Adds the swarm's volumes to a list of this node's.
+   * Appends the swarm's volumes that pass the filters to the list of this node's volumes, and
+   * returns that list.
    *
-   * @param own those of the node that pass the filters
+   * @param own this node's volumes, already filtered
    */
   ArrayNode addTo(ArrayNode own, Filters filters) {
     Set<String> listed = new HashSet<>();
@@ -115,7 +127,10 @@ final class StoredVolumes {
     return own;
   }
 
-  /** A volume that a slot has a claim on is not dangling, though no task may use it now. */
+  /**
+   * Returns whether a volume passes the filters. A volume that a slot has claimed is not dangling,
+   * even if no task currently uses it.
+   */
   private boolean passes(Volume volume, Filters filters) {
     return filters.matches("name", volume.name())
         && filters.is("driver", "local")
@@ -138,7 +153,10 @@ final class StoredVolumes {
     return withStatus(json, volume);
   }
 
-  /** Says in {@code Status}, which is free for a driver's details, what the swarm knows. */
+  /**
+   * Adds the volume's node, slots and tasks to the {@code Status} field, which the Engine API
+   * reserves for driver-specific details.
+   */
   ObjectNode withStatus(ObjectNode json, @Nullable Volume volume) {
     if (volume != null) {
       ObjectNode status = json.putObject("Status");

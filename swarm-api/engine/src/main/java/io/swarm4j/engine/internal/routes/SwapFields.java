@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps the swap settings of services from clients before version 1.52, which neither see, set nor
- * lose them.
+ * Hides the swap settings of services from clients before API version 1.52. Such a client cannot
+ * read or set these fields, and its updates preserve them.
  */
 final class SwapFields {
   private static final int SINCE = 52;
   private static final Set<String> NAMES = Set.of("SwapBytes", "MemorySwappiness");
 
-  /** Where they are in a service, and in a task. */
+  /** The JSON pointers to the objects that contain the swap fields in a service or a task. */
   private static final List<String> PLACES =
       List.of(
           "/Spec/TaskTemplate/Resources",
@@ -30,12 +30,18 @@ final class SwapFields {
 
   private SwapFields() {}
 
-  /** The spec that a request carries. */
+  /**
+   * Returns the request body. For API versions before 1.52, the swap fields are treated as unknown.
+   */
   static Fields body(Call call) {
     return call.version().hasAdditionsOf(SINCE) ? call.body() : call.body().without(NAMES);
   }
 
-  /** The spec after an update. The swap space goes with the memory limit that it adds to. */
+  /**
+   * Returns the updated spec, with the current swap settings preserved if the client's API version
+   * does not have them. The swap size is dropped if the update removes the memory limit, because
+   * swap is granted in addition to that limit.
+   */
   static ServiceSpec kept(Call call, ServiceSpec asked, ServiceSpec present) {
     if (call.version().hasAdditionsOf(SINCE)) {
       return asked;
@@ -50,14 +56,20 @@ final class SwapFields {
                 after.withSwap(limited ? before.swapBytes() : null, before.memorySwappiness())));
   }
 
-  /** The answer with a service or a task, or an array of them. */
+  /**
+   * Returns a response with a serialized service, task or array of them, without the swap fields if
+   * the client's API version does not have them.
+   */
   static Response answer(Call call, byte[] json) {
     return Response.of(200, "application/json", forClient(call, json));
   }
 
-  /** The text of one of them, as far as the client knows its fields. */
+  /**
+   * Removes the swap fields from a serialized service, task or array of them, if the client's API
+   * version does not have these fields.
+   */
   static byte[] forClient(Call call, byte[] json) {
-    // Lists are put together from cached texts, so they are parsed only if they may have a field.
+    // Lists are assembled from cached JSON, so parse them only if they may contain a swap field.
     if (call.version().hasAdditionsOf(SINCE) || !new String(json, ISO_8859_1).contains("Swap")) {
       return json;
     }

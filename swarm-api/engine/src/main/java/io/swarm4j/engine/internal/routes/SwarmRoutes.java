@@ -65,7 +65,10 @@ public final class SwarmRoutes {
     return Answers.json(json);
   }
 
-  /** On this thread, since it waits for the swarm, whose own must not. */
+  /**
+   * Updates the swarm's settings synchronously. The update blocks until it is committed, so it must
+   * run on the request thread rather than on a thread of the swarm.
+   */
   private Response update(Call call) {
     Swarm swarm = access.swarm();
     long version = call.objectVersion("swarm");
@@ -102,7 +105,10 @@ public final class SwarmRoutes {
     return Answers.json(Json.text(node));
   }
 
-  /** An only manager has no others to remove: it keeps its swarm and takes the new settings. */
+  /**
+   * Handles {@code docker swarm init --force-new-cluster} on a running manager. This works only for
+   * the sole manager at its current address, which keeps its swarm and applies the new settings.
+   */
   private Response continueAlone(Fields body, EntryOptions options) {
     View view = access.local().knownView();
     List<Node> managers =
@@ -135,7 +141,10 @@ public final class SwarmRoutes {
         || (status != null && (status.address() + ":").startsWith(address + ":"));
   }
 
-  /** Clients take the first node of a new swarm to be ready once it is there. */
+  /**
+   * Waits up to {@link #READY_WITHIN} for the first node of a new swarm to be ready, because
+   * clients assume that it is ready when {@code docker swarm init} returns.
+   */
   private void awaitReady() {
     Swarm swarm = access.seat().swarm();
     if (swarm != null
@@ -176,7 +185,7 @@ public final class SwarmRoutes {
     return Answers.done();
   }
 
-  /** Docker answers with an empty key while managers are not locked. */
+  /** Returns the unlock key. As in Docker, the key is empty if autolock is disabled. */
   private Response unlockKey(Call call) {
     access.swarm();
     return Answers.json(Json.object().put("UnlockKey", access.seat().unlockKey()));

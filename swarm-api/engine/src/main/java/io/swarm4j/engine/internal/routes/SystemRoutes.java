@@ -46,7 +46,8 @@ public final class SystemRoutes {
         .later("HEAD", "/_ping", READ, call -> CompletableFuture.completedFuture(ping(call)))
         .later("GET", "/version", READ, this::version)
         .later("GET", "/info", READ, this::info)
-        .get("/plugins", READ, call -> Answers.json(Json.array())) // which are an engine's
+        // Only a container engine has plugins.
+        .get("/plugins", READ, call -> Answers.json(Json.array()))
         .post("/auth", READ, call -> Answers.json(Json.object().put("Status", "Login Succeeded")));
   }
 
@@ -76,8 +77,8 @@ public final class SystemRoutes {
   }
 
   /**
-   * What the node's engine tells, joined with what we know; ours alone, with a warning, if it does
-   * not answer.
+   * Merges this server's response with the response of the node's container engine. If the engine's
+   * request fails, this server's response is returned with a warning.
    */
   private CompletionStage<Response> withEngine(
       String target, ObjectNode ours, BinaryOperator<ObjectNode> join) {
@@ -110,14 +111,17 @@ public final class SystemRoutes {
           .put("MinAPIVersion", ApiVersion.OLDEST.toString())
           .put("Os", description().platform().os())
           .put("Arch", description().platform().architecture())
-          .put("GoVersion", "") // clients expect one
+          .put("GoVersion", "") // Clients expect this field to be present.
           .put("KernelVersion", System.getProperty("os.version", ""));
     }
     node.put("Version", Product.VERSION).put("Experimental", false);
     return node;
   }
 
-  /** A tenant has no node of its own; what its view shows of any has the platform. */
+  /**
+   * Returns the description of this node. A tenant has no node of its own, so it gets the
+   * description of any node in its view, which includes the platform.
+   */
   private NodeDescription description() {
     Node self =
         access.isTenant()

@@ -61,12 +61,16 @@ public final class TaskRoutes {
     if (!access.isTenant() && !haveLargeSpecs(found, view)) {
       return SwapFields.answer(call, texts.list(found, view));
     }
-    // Cached texts would add up over all scopes.
+    // Bypass the cache, because one cache for each scope, or a cache of very large specs, would
+    // take too much memory.
     TaskJson json = new TaskJson(view);
     return Answers.texts(found, task -> SwapFields.forClient(call, Json.bytes(json.write(task))));
   }
 
-  /** Each task repeats its spec, so a list in whole could take many times the state. */
+  /**
+   * Returns whether any task belongs to a very large service. Each task's JSON repeats the spec, so
+   * buffering such a list could take many times the memory of the swarm's state.
+   */
   private static boolean haveLargeSpecs(List<Task> tasks, View view) {
     return tasks.stream()
         .map(Task::serviceId)

@@ -8,16 +8,26 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses timestamps in queries: seconds since 1970, with or without a fraction, or RFC 3339. */
+/**
+ * Parses the timestamps in query parameters, which are either RFC 3339 or seconds since 1970 with
+ * an optional fraction.
+ */
 final class Timestamps {
-  /** Eleven digits reach beyond the year 5000. */
+  /**
+   * Matches seconds since 1970 with an optional fraction. Eleven digits are enough for dates beyond
+   * the year 5000.
+   */
   private static final Pattern SECONDS = Pattern.compile("-?\\d{1,11}(\\.\\d{1,18})?");
 
   private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
 
   private Timestamps() {}
 
-  /** Reads a time; null if there is none. */
+  /**
+   * Parses a timestamp. Returns null if the text is null, empty or {@code 0}.
+   *
+   * @param parameter the name of the query parameter, for the error message
+   */
   static @Nullable Instant parse(@Nullable String text, String parameter) {
     if (text == null || text.isEmpty() || text.equals("0")) {
       return null;
@@ -45,7 +55,10 @@ final class Timestamps {
     }
   }
 
-  /** The same, or how long before now it is, such as {@code 1h30m}. */
+  /**
+   * Parses a timestamp, or a duration such as {@code 1h30m}, which is subtracted from {@code now}.
+   * Returns null if the text is null, empty or {@code 0}.
+   */
   static @Nullable Instant parse(@Nullable String text, String parameter, Instant now) {
     try {
       return text == null || text.isEmpty() ? null : now.minus(Duration.parse("PT" + text));

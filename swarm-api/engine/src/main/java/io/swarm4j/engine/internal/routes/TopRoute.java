@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Serves {@code /containers/{id}/top}: the processes of a task, as its node reports them. */
+/** Serves {@code /containers/{id}/top} by running {@code ps} for the task on its node. */
 public final class TopRoute {
   private static final String USUAL_OPTIONS = "-ef";
 

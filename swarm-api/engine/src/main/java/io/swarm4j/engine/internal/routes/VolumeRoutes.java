@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /volumes}: those that the node's runtime or container engine keeps and, on a
- * manager, those of the whole swarm.
+ * Serves {@code /volumes} for the volumes of the node's runtime or container engine. A manager also
+ * serves the volumes that the swarm tracks on other nodes.
  */
 public final class VolumeRoutes {
   private final Access access;
@@ -90,7 +90,7 @@ public final class VolumeRoutes {
             });
   }
 
-  /** How many tasks have each volume. */
+  /** Returns the number of tasks on this node that mount each volume, keyed by volume name. */
   private Map<String, Long> uses() {
     TaskContainers containers = TaskContainers.of(access);
     return containers.here().stream()
@@ -109,7 +109,7 @@ public final class VolumeRoutes {
         .put("Scope", "local");
   }
 
-  /** For {@code docker system df}. */
+  /** Returns this node's volumes with their reference counts, for {@code docker system df}. */
   CompletionStage<ArrayNode> withUses() {
     Map<String, Long> uses = uses();
     return volumes()
@@ -122,7 +122,9 @@ public final class VolumeRoutes {
                       ObjectNode node = write(each);
                       node.putObject("UsageData")
                           .put("RefCount", uses.getOrDefault(each.name(), 0L))
-                          .put("Size", -1); // which would take a look at every file
+                          // The size is reported as unknown, because measuring it would require
+                          // visiting every file.
+                          .put("Size", -1);
                       return node;
                     }));
   }
@@ -144,7 +146,10 @@ public final class VolumeRoutes {
             });
   }
 
-  /** The volume that a call names, if this node has it. */
+  /**
+   * Returns the JSON of the requested volume on this node. The stage completes with null if this
+   * node has no such volume.
+   */
   private CompletionStage<@Nullable ObjectNode> own(Call call) {
     String name = call.variable("id");
     LocalEngine engine = access.engine();
@@ -168,7 +173,10 @@ public final class VolumeRoutes {
                     : null);
   }
 
-  /** Deletes this node's volume of that name; one of another node is only released. */
+  /**
+   * Deletes the named volume on this node. If the volume is on another node, it is removed through
+   * {@link StoredVolumes#release} instead.
+   */
   private CompletionStage<Response> remove(Call call) {
     String name = call.variable("id");
     StoredVolumes stored = new StoredVolumes(access);
@@ -191,7 +199,10 @@ public final class VolumeRoutes {
             });
   }
 
-  /** Answers 404 if this node has none, also to a call with force. */
+  /**
+   * Deletes the requested volume on this node. The response is 404 if this node has no such volume,
+   * even if the client has set {@code force}.
+   */
   private CompletionStage<Response> removeOwn(Call call) {
     String name = call.variable("id");
     LocalEngine engine = access.engine();
@@ -205,7 +216,10 @@ public final class VolumeRoutes {
     return new ApiException(404, "get " + name + ": no such volume");
   }
 
-  /** Volumes of tasks have names, and go only if a client asks for all. */
+  /**
+   * Removes this node's unused volumes. The volumes of tasks are named volumes, so they are pruned
+   * only with the filter {@code all=true}.
+   */
   private CompletionStage<Response> prune(Call call) {
     Filters filters = call.filters("all", "label", "label!");
     boolean all = filters.has("all") && filters.truth("all", true);
@@ -235,7 +249,10 @@ public final class VolumeRoutes {
             });
   }
 
-  /** A task may have come to use it meanwhile. */
+  /**
+   * Removes a volume and adds its name to {@code removed}. The volume is skipped if a task has
+   * started to use it since it was listed.
+   */
   private CompletionStage<ArrayNode> removeIfUnused(String name, ArrayNode removed) {
     return volumes()
         .remove(name)
