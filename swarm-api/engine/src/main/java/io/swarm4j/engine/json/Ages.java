@@ -2,7 +2,7 @@ package io.swarm4j.engine.json;
 
 import java.time.Duration;
 
-/** Ages in the words of the docker CLI. */
+/** Formats a duration as the docker CLI does, such as {@code About a minute} or {@code 3 days}. */
 final class Ages {
   private Ages() {}
 

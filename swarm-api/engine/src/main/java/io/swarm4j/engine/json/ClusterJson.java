@@ -14,14 +14,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code ClusterInfo} and {@code SwarmSpec} of the Engine API. */
+/**
+ * Converts between the swarm's settings and the Engine API's {@code SwarmSpec} and {@code
+ * ClusterInfo}.
+ */
 public final class ClusterJson {
   private static final String ELECTION = "ElectionTick";
   private static final String HEARTBEAT = "HeartbeatTick";
   private static final String KEPT = "KeepOldSnapshots";
   private static final String FORCED = "ForceRotate";
 
-  /** Settings of Docker's own log, with its defaults; ours has no use for them. */
+  /**
+   * The names and default values of Docker's Raft settings. They are stored and returned to
+   * clients, but do not affect this library's Raft log.
+   */
   private static final Map<String, Long> RAFT = raft();
 
   private ClusterJson() {}
@@ -37,18 +43,18 @@ public final class ClusterJson {
   }
 
   /**
-   * What a client wants of a swarm.
+   * The result of parsing a {@code SwarmSpec}.
    *
-   * @param spec its settings
-   * @param root the root certificate to change to; null to keep the current one
+   * @param spec the requested settings of the swarm
+   * @param root the root certificate to rotate to, or null to keep the current root
    */
   public record Wanted(ClusterSpec spec, NewSecrets.@Nullable Root root) {}
 
   /**
-   * Reads {@code SwarmSpec}.
+   * Parses a {@code SwarmSpec}.
    *
-   * @param present the settings that it replaces, from which it takes what the Engine API can not
-   *     say
+   * @param present the current settings, which supply the values that the request omits or that the
+   *     Engine API cannot express
    */
   public static Wanted read(Fields fields, ClusterSpec present) {
     ClusterSpecBuilder spec = ClusterSpecBuilder.builder(present);
@@ -65,11 +71,14 @@ public final class ClusterJson {
           Map<String, Long> settings = new LinkedHashMap<>(present.raftSettings());
           for (String name : RAFT.keySet()) {
             Long given = raft.maybeNumber(name);
-            if (given != null && (given != 0 || name.equals(KEPT))) { // else as it is
+            // An absent value or 0 keeps the current setting, except that 0 is a valid
+            // KeepOldSnapshots.
+            if (given != null && (given != 0 || name.equals(KEPT))) {
               settings.put(name, given);
             }
           }
-          if (!settings.equals(present.raftSettings())) { // what was stored before stays usable
+          // Validate only on a change, so that settings stored earlier remain usable.
+          if (!settings.equals(present.raftSettings())) {
             checkTicks(settings);
           }
           return spec.raftSettings(settings);
@@ -103,7 +112,10 @@ public final class ClusterJson {
     return new Wanted(spec.build(), root);
   }
 
-  /** The docker CLI sends 0 for what it leaves to the swarm. */
+  /**
+   * Checks that the election tick exceeds the heartbeat tick. A value of 0 counts as the default,
+   * because the docker CLI sends 0 for unset values.
+   */
   private static void checkTicks(Map<String, Long> settings) {
     Map<String, Long> all = new LinkedHashMap<>(RAFT);
     settings.forEach((name, value) -> all.computeIfPresent(name, (n, u) -> value == 0 ? u : value));
@@ -119,7 +131,11 @@ public final class ClusterJson {
         .orThrow();
   }
 
-  /** A change is forced by another number than the last one, so that a repetition forces none. */
+  /**
+   * Returns the root certificate to rotate to, or null if the request asks for no rotation. {@code
+   * ForceRotate} forces a rotation only if it differs from the stored value, so resending a spec
+   * does not rotate again.
+   */
   private static NewSecrets.@Nullable Root root(Fields authority, ClusterSpecBuilder spec) {
     Map<String, Long> settings = new LinkedHashMap<>(spec.raftSettings());
     long last = settings.getOrDefault(FORCED, 0L);
@@ -134,7 +150,7 @@ public final class ClusterJson {
     return forced || !certificate.isEmpty() ? new NewSecrets.Root(certificate, key) : null;
   }
 
-  /** Writes what {@code docker info} tells of the swarm. */
+  /** Converts the cluster object to the {@code ClusterInfo} that {@code docker info} shows. */
   public static ObjectNode write(Cluster cluster) {
     ClusterSpec spec = cluster.spec();
     ObjectNode node = Json.stored(cluster.id(), cluster.meta());

@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Names of constants in the Engine API: lower case, words joined by {@code -}. */
+/**
+ * Converts between enum constants and their names in the Engine API, which are lower-case words
+ * joined by hyphens.
+ */
 final class Constants {
   private Constants() {}
 
@@ -13,7 +16,7 @@ final class Constants {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** The constant that the Engine API calls by a name, in capital or small letters. */
+  /** Returns the enum constant with the given Engine API name, ignoring case. */
   static <E extends Enum<E>> Optional<E> find(Class<E> type, String name) {
     return Arrays.stream(type.getEnumConstants())
         .filter(constant -> text(constant).equalsIgnoreCase(name))

@@ -24,7 +24,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Containers of tasks, as {@code docker ps} and {@code docker inspect} show them. */
+/**
+ * Converts tasks to the container JSON that {@code docker ps} and {@code docker inspect} expect.
+ *
+ * <p>The JSON is derived from the swarm's state alone, so it works for every runtime and for tasks
+ * on any node. In return, fields that only a container engine knows, such as the MAC address, have
+ * placeholder values. An instance holds only an immutable view and a timestamp, so any thread can
+ * use it.
+ */
 public final class ContainerJson {
   private static final String NEVER = "0001-01-01T00:00:00Z";
   private static final String LABEL = "com.docker.swarm.";
@@ -33,16 +40,16 @@ public final class ContainerJson {
   private final Instant now;
 
   /**
-   * A writer.
+   * Creates a converter for the tasks of a view.
    *
-   * @param now what ages are counted to
+   * @param now the time against which ages such as {@code Up 5 minutes} are computed
    */
   public ContainerJson(View view, Instant now) {
     this.view = view;
     this.now = now;
   }
 
-  /** One line of {@code docker ps}. */
+  /** Returns the task's entry in a container list, which {@code docker ps} shows as one line. */
   public ObjectNode summary(Task task) {
     ServiceSpec spec = view.specOf(task);
     ContainerSpec container = spec.task().container();
@@ -61,7 +68,7 @@ public final class ContainerJson {
     return node;
   }
 
-  /** All of {@code docker inspect}. */
+  /** Returns the response to {@code docker inspect} for the task's container. */
   public ObjectNode details(Task task) {
     ServiceSpec spec = view.specOf(task);
     ContainerSpec container = spec.task().container();
@@ -215,7 +222,10 @@ public final class ContainerJson {
         .filter(port -> port.publishMode() == PortSpec.PublishMode.INGRESS);
   }
 
-  /** What {@code docker port} shows: the host's ports by those of the container. */
+  /**
+   * Returns the host port bindings keyed by container port, as {@code docker port} shows them.
+   * Ingress ports are listed without a binding.
+   */
   private ObjectNode portMap(Task task) {
     ObjectNode ports = Json.object();
     for (PortSpec port : HostPorts.of(task, view)) {
@@ -264,7 +274,7 @@ public final class ContainerJson {
     return command;
   }
 
-  /** Without the digest, as {@code docker ps} has it. */
+  /** Returns the image reference without its digest, as {@code docker ps} shows it. */
   private static String image(ContainerSpec spec) {
     int digest = spec.image().indexOf('@');
     return digest < 0 ? spec.image() : spec.image().substring(0, digest);
@@ -278,12 +288,15 @@ public final class ContainerJson {
     return Digests.containerId(task);
   }
 
-  /** Whether what runs a task still does, as far as its node has said. */
+  /**
+   * Returns whether the task's container counts as running, which is the case if its last reported
+   * state is starting or running.
+   */
   public static boolean isRunning(Task task) {
     return !task.state().isTerminal() && !task.state().isBefore(TaskState.STARTING);
   }
 
-  /** Such as {@code Up 5 minutes (healthy)}. */
+  /** Returns the status column of {@code docker ps}, such as {@code Up 5 minutes (healthy)}. */
   public String status(Task task) {
     String age = Ages.text(Duration.between(task.status().at(), now));
     if (!isRunning(task)) {

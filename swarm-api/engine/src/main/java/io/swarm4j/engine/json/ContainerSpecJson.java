@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code ContainerSpec} of the Engine API. */
+/** Converts between the model's container spec and the Engine API's {@code ContainerSpec}. */
 final class ContainerSpecJson {
   private ContainerSpecJson() {}
 
-  @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
+  @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
   static ContainerSpec read(Fields fields, @Nullable ContainerSpec present, References references) {
     ContainerSpecBuilder spec =
         present == null ? ContainerSpecBuilder.builder() : ContainerSpecBuilder.builder(present);
@@ -66,7 +66,10 @@ final class ContainerSpecJson {
     return spec.build().withHostAddresses(hosts);
   }
 
-  /** Lines such as {@code 10.0.0.1 name alias}. */
+  /**
+   * Parses the {@code Hosts} field, whose entries have the format of {@code /etc/hosts}, such as
+   * {@code 10.0.0.1 name alias}.
+   */
   private static List<HostAddress> hosts(Fields fields) {
     List<HostAddress> hosts = new ArrayList<>();
     for (String line : fields.texts("Hosts")) {

@@ -8,13 +8,17 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Identities of what has none of its own: they follow from the name. */
+/**
+ * Derives stable Docker-style ids for containers and images whose runtime provides none, by hashing
+ * the task id or the image reference.
+ */
 public final class Digests {
   private Digests() {}
 
   /**
-   * The id of a task's container as clients see it: 64 digits, other than the task's own id even
-   * where the runtime has no ids of its own, so that either names one thing only.
+   * Returns the container id that clients see for a task, or an empty string if the task has no
+   * container. If the runtime uses the task id as its container id, a 64-digit hash is returned
+   * instead, so that an id never refers to both a task and a container.
    */
   public static String containerId(Task task) {
     TaskStatus.ContainerStatus container = task.status().container();
@@ -26,7 +30,10 @@ public final class Digests {
         : container.id();
   }
 
-  /** Whether {@link #containerId} starts with a text; computes it only where it may. */
+  /**
+   * Returns whether the task's {@link #containerId} starts with the given text. The hash is
+   * computed only if the text is hexadecimal.
+   */
   public static boolean containerIdStartsWith(Task task, String text) {
     TaskStatus.ContainerStatus container = task.status().container();
     if (container == null) {
@@ -41,7 +48,10 @@ public final class Digests {
     return text.chars().allMatch(HexFormat::isHexDigit);
   }
 
-  /** The id of an image, {@code sha256:} and 64 digits. */
+  /**
+   * Returns a synthetic image id, which is {@code sha256:} followed by the hash of the image
+   * reference.
+   */
   public static String imageId(String reference) {
     return "sha256:" + digest(reference);
   }

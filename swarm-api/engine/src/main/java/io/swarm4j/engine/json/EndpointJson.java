@@ -11,7 +11,10 @@ import io.swarm4j.store.State;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code EndpointSpec} and {@code Endpoint} of the Engine API. */
+/**
+ * Converts between the ports and virtual IP addresses of a service and the Engine API's {@code
+ * EndpointSpec} and {@code Endpoint}.
+ */
 final class EndpointJson {
   private EndpointJson() {}
 
@@ -73,7 +76,10 @@ final class EndpointJson {
     return node.put("PublishMode", Constants.text(port.publishMode()));
   }
 
-  /** What a service was given: nothing but an empty spec if that is nothing. */
+  /**
+   * Returns the {@code Endpoint} of a service, with its allocated ports and virtual IP addresses.
+   * If nothing is allocated, the result contains only an empty {@code Spec}.
+   */
   static ObjectNode endpoint(Service service, State state) {
     ObjectNode node = Json.object();
     ObjectNode spec = node.putObject("Spec");

@@ -15,16 +15,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code InitRequest} and {@code JoinRequest} of the Engine API say of a node. */
+/**
+ * Parses the node options and swarm settings in the Engine API's {@code InitRequest} and {@code
+ * JoinRequest}.
+ */
 public final class EntryJson {
-  /** What the docker CLI and docker-java send as the listen address by default. */
+  /**
+   * The listen addresses that the docker CLI and docker-java send by default. They are treated as
+   * unset.
+   */
   private static final Set<String> USUAL = Set.of("0.0.0.0:2377", "0.0.0.0");
 
   private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::\\d+)?|([^:]*):\\d+");
 
   private EntryJson() {}
 
-  /** Reads where a node is found, and whether it takes tasks. */
+  /** Parses the node's listen, advertise and data path addresses, and its availability. */
   public static EntryOptions read(Fields fields) {
     String listen = fields.text("ListenAddr");
     return new EntryOptions(
@@ -34,7 +40,12 @@ public final class EntryJson {
         fields.constant("Availability", Availability.ACTIVE));
   }
 
-  /** Refuses what is neither an address nor an interface: as with Docker, no name is looked up. */
+  /**
+   * Checks that the host part of a field is an IP address or the name of a local network interface,
+   * and returns the field's text. As in Docker, host names are not resolved.
+   *
+   * @param orAny whether a wildcard address such as {@code 0.0.0.0} is allowed
+   */
   private static @Nullable String local(String field, @Nullable String text, boolean orAny) {
     if (text == null) {
       return null;
@@ -64,9 +75,9 @@ public final class EntryJson {
   }
 
   /**
-   * Reads the settings of a new swarm.
+   * Parses the settings of a new swarm from an {@code InitRequest}.
    *
-   * @param usual what holds where nothing is said
+   * @param usual the defaults for the settings that the request omits
    */
   public static ClusterSpec settings(Fields fields, ClusterSpec usual) {
     ClusterJson.Wanted wanted =

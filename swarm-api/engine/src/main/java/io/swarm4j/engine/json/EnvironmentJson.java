@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * {@code Env} of the Engine API: {@code NAME=value}, or {@code NAME} alone, which takes away what
- * the image sets. The order in which a client gives them is kept.
+ * Converts the Engine API's {@code Env} list to and from the model, preserving the order of the
+ * entries. An entry is either {@code NAME=value}, or a bare {@code NAME}, which unsets a variable
+ * of the image.
  */
 final class EnvironmentJson {
   private EnvironmentJson() {}
@@ -27,7 +28,7 @@ final class EnvironmentJson {
       int equals = entry.indexOf('=');
       String name = equals < 0 ? entry : entry.substring(0, equals);
       order.add(name);
-      if (equals < 0) { // the last word on a name counts, as with Docker
+      if (equals < 0) { // As in Docker, the last entry for a name wins.
         values.remove(name);
         hidden.add(name);
       } else {
@@ -51,7 +52,10 @@ final class EnvironmentJson {
         .toList();
   }
 
-  /** Names that were added in another way come last. */
+  /**
+   * Returns the sort position of a variable. Variables that are not in the recorded order, such as
+   * those added through the Java API, come last.
+   */
   private static int place(List<String> order, String name) {
     int place = order.indexOf(name);
     return place < 0 ? order.size() : place;

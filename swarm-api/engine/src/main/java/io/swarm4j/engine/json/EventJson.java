@@ -22,21 +22,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of the Engine API.
+ * An event in the Engine API's {@code /events} stream.
  *
- * @param type kind of object
- * @param action what happened to it
- * @param id its identity
- * @param attributes its name, and what changed
- * @param at when it happened
+ * @param type the kind of object, such as {@code service}
+ * @param action what happened to the object, such as {@code update}
+ * @param id the id of the object
+ * @param attributes the object's name, and the old and new values of its changed properties
+ * @param at the time of the event
  */
 public record EventJson(
     String type, String action, String id, Map<String, String> attributes, Instant at) {
 
   /**
-   * Reads what happened in the swarm; null if the Engine API has no event for it.
+   * Converts a swarm event to an Engine API event, or returns null if there is no equivalent. A
+   * task that starts running after a move to another node produces a {@code move} event of its
+   * service.
    *
-   * @param after the state in which it left the swarm, which has the names for a move
+   * @param after the state after the event, which supplies the task and node names for a move
    */
   public static @Nullable EventJson of(SwarmEvent event, View after) {
     return event instanceof SwarmEvent.TaskChanged changed
@@ -46,7 +48,10 @@ public record EventJson(
         : of(event);
   }
 
-  /** The same without moves of tasks. */
+  /**
+   * Converts a swarm event to an Engine API event, or returns null if there is no equivalent. This
+   * overload ignores all task events, including moves.
+   */
   public static @Nullable EventJson of(SwarmEvent event) {
     if (event instanceof SwarmEvent.ServiceCreated created) {
       return service(event, "create", null, created.service());
@@ -65,7 +70,7 @@ public record EventJson(
     } else if (event instanceof SwarmEvent.ObjectChanged changed) {
       return other(event, changed.before(), changed.after());
     }
-    return null; // tasks have events only where their containers run
+    return null; // Tasks have events only in the container engine that runs them.
   }
 
   private static @Nullable EventJson moved(SwarmEvent event, Task task, @Nullable Relocation move) {
@@ -83,7 +88,9 @@ public record EventJson(
   private static @Nullable EventJson service(
       SwarmEvent event, String action, @Nullable Service before, Service after) {
     if (GuestServices.isGuest(after.spec())) {
-      return null; // it stands for a container, of which the engine tells
+      // This is a placeholder for a standalone container, whose events come from the container
+      // engine.
+      return null;
     }
     Map<String, String> attributes = new TreeMap<>();
     attributes.put("name", after.name());
@@ -151,7 +158,10 @@ public record EventJson(
     }
   }
 
-  /** What was unknown before, such as the state of a first update, is left out. */
+  /**
+   * Adds an attribute unless its value is empty, as the old update state is for a service's first
+   * update.
+   */
   private static void putText(Map<String, String> target, String name, String value) {
     if (!value.isEmpty()) {
       target.put(name, value);
@@ -173,7 +183,7 @@ public record EventJson(
     return null;
   }
 
-  /** One line of the stream. */
+  /** Serializes this event as one line of the event stream. */
   public byte[] line() {
     ObjectNode node = Json.object().put("Type", type).put("Action", action);
     node.putObject("Actor").put("ID", id).set("Attributes", Json.map(attributes));

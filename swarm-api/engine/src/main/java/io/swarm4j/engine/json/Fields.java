@@ -18,11 +18,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a JSON object, read by name without regard to case, as Docker does.
+ * A reader for the fields of a JSON object in a request. As in Docker, field names are
+ * case-insensitive.
  *
- * <p>Fields that are never read are ignored, as Docker does, with a warning by {@link #end}; those
- * that say nothing (null, false, 0, empty) without one, since clients send them as a matter of
- * form. A value of a wrong type is refused with its place. Not thread-safe.
+ * <p>Reading a field consumes it. {@link #end} then adds a warning for each field that was not
+ * read, unless its value is empty (null, false, 0, an empty string, or a container of only such
+ * values), because clients routinely send empty fields. Unknown fields are not rejected, because
+ * Docker ignores them and clients send fields of newer versions. A value of the wrong type is
+ * rejected with the field's path.
+ *
+ * <p>An instance owns the unread fields of one object, and shares a {@link ReadingNotes} with the
+ * readers of nested objects. It is used by the thread that handles the request, and is not
+ * thread-safe.
  */
 public final class Fields {
   private final String path;
@@ -47,7 +54,10 @@ public final class Fields {
     return new Fields(tree, "", new ReadingNotes());
   }
 
-  /** What the client should know though its request was carried out. */
+  /**
+   * Returns the warnings collected so far, such as those about unknown fields, for inclusion in the
+   * response.
+   */
   public List<String> warnings() {
     return notes.warnings();
   }
@@ -56,20 +66,27 @@ public final class Fields {
     notes.warn(text);
   }
 
-  /** Paths of the objects that were looked for and are not there, and of other such fields. */
+  /**
+   * Returns the paths of the nested objects that the request omitted, and of the fields recorded
+   * with {@link #leftOut(String)}.
+   */
   Set<String> leftOut() {
     return notes.leftOut();
   }
 
-  /** Takes note of a field that is not there; for objects that is done when they are read. */
+  /**
+   * Records that the request omitted a field. Omitted nested objects are recorded automatically
+   * when they are read.
+   */
   void leftOut(String name) {
     notes.leftOut(at(name));
   }
 
   /**
-   * Reads this object to its end; what is wrong with any of the objects in it is told at once.
+   * Reads this object with the given function, and collects the faults of all nested objects
+   * instead of stopping at the first.
    *
-   * @throws InvalidSpecException with what is wrong
+   * @throws InvalidSpecException with all faults that were found
    */
   <T> T whole(Function<Fields, T> reader) {
     notes.collect();
@@ -82,7 +99,7 @@ public final class Fields {
     return result;
   }
 
-  /** The same fields, with a text for one that has none. */
+  /** Sets a default string for a field that is absent or empty, and returns this reader. */
   public Fields orText(String name, Supplier<String> text) {
     if (!says(name)) {
       unread.put(name.toLowerCase(Locale.ROOT), JsonNodeFactory.instance.textNode(text.get()));
@@ -90,24 +107,30 @@ public final class Fields {
     return this;
   }
 
-  /** The same fields for an API version that does not have those of some names, at any depth. */
+  /**
+   * Treats fields with the given names as unknown at any depth, for an API version that does not
+   * have them. Returns this reader.
+   */
   public Fields without(Set<String> names) {
     notes.unknown(names);
     return this;
   }
 
-  /** Leaves a field unread, whatever it says. */
+  /** Discards a field without a warning, whatever its value. */
   public void skip(String name) {
     take(name);
   }
 
-  /** Whether a field is there and says something. */
+  /**
+   * Returns whether an unread field is present and has a value that is not {@linkplain #isEmpty
+   * empty}.
+   */
   boolean says(String name) {
     JsonNode value = unread.get(name.toLowerCase(Locale.ROOT));
     return value != null && !isEmpty(value);
   }
 
-  /** A text, null if there is none or an empty one. */
+  /** Reads a string field. Returns null if the field is absent or empty. */
   public @Nullable String text(String name) {
     JsonNode value = take(name);
     if (value == null) {
@@ -119,13 +142,13 @@ public final class Fields {
     return value.textValue().isEmpty() ? null : value.textValue();
   }
 
-  /** A text, {@code fallback} if there is none. */
+  /** Reads a string field. Returns {@code fallback} if the field is absent or empty. */
   public String text(String name, String fallback) {
     String value = text(name);
     return value == null ? fallback : value;
   }
 
-  /** A truth value, false if absent. */
+  /** Reads a boolean field. Returns false if the field is absent. */
   public boolean flag(String name) {
     Boolean value = maybeFlag(name);
     return value != null && value;
@@ -142,7 +165,7 @@ public final class Fields {
     return value.booleanValue();
   }
 
-  /** A whole number, 0 if absent. */
+  /** Reads a 64-bit integer field. Returns 0 if the field is absent. */
   public long number(String name) {
     Long value = maybeNumber(name);
     return value == null ? 0 : value;
@@ -186,13 +209,13 @@ public final class Fields {
     return value.doubleValue();
   }
 
-  /** A span of time in nanoseconds, null if absent. */
+  /** Reads a duration that is given in nanoseconds. Returns null if the field is absent. */
   @Nullable Duration nanos(String name) {
     Long value = maybeNumber(name);
     return value == null ? null : Duration.ofNanos(value);
   }
 
-  /** Texts, empty if absent. */
+  /** Reads an array of strings. Returns an empty list if the field is absent. */
   public List<String> texts(String name) {
     return items(
         name,
@@ -204,7 +227,7 @@ public final class Fields {
         });
   }
 
-  /** Lists of texts, empty if absent. */
+  /** Reads an array of string arrays. Returns an empty list if the field is absent. */
   List<List<String>> lists(String name) {
     return items(
         name,
@@ -218,7 +241,7 @@ public final class Fields {
         });
   }
 
-  /** Whole numbers, empty if absent. */
+  /** Reads an array of 64-bit integers. Returns an empty list if the field is absent. */
   public List<Long> numbers(String name) {
     return items(
         name,
@@ -257,7 +280,11 @@ public final class Fields {
     }
   }
 
-  /** An object, null if absent; its reader refuses what it does not know. */
+  /**
+   * Reads a nested object with the given function, and warns about the fields that the function
+   * does not read. Returns null if the object is absent, or is invalid while {@link #whole}
+   * collects faults.
+   */
   <T> @Nullable T object(String name, Function<Fields, T> reader) {
     JsonNode value = take(name);
     if (value == null) {
@@ -267,13 +294,19 @@ public final class Fields {
     return read(value, at(name), reader);
   }
 
-  /** An object, {@code fallback} if absent. */
+  /**
+   * Reads a nested object with the given function. Returns {@code fallback} if the object is
+   * absent.
+   */
   <T> T object(String name, Function<Fields, T> reader, T fallback) {
     T value = object(name, reader);
     return value == null ? fallback : value;
   }
 
-  /** A list of objects, empty if absent. */
+  /**
+   * Reads an array of objects with the given function. Returns an empty list if the field is
+   * absent.
+   */
   <T> List<T> objects(String name, Function<Fields, T> reader) {
     return items(name, (value, at) -> read(value, at, reader));
   }
@@ -302,8 +335,8 @@ public final class Fields {
   }
 
   /**
-   * A constant by the name that the Engine API gives it, whose case does not matter; {@code
-   * fallback} if absent.
+   * Reads an enum constant by its Engine API name, ignoring case. Returns {@code fallback} if the
+   * field is absent.
    */
   <E extends Enum<E>> E constant(String name, E fallback) {
     String text = text(name);
@@ -315,7 +348,10 @@ public final class Fields {
         .orElseThrow(() -> Json.refuse(at(name), text, "one of " + Constants.texts(type)));
   }
 
-  /** Takes note of a field that changes nothing here, if it has the one value that fits. */
+  /**
+   * Consumes a string field that has no effect, and rejects the request if the field has a value
+   * other than the accepted ones.
+   */
   void only(String name, String... accepted) {
     String value = text(name);
     if (value != null && !List.of(accepted).contains(value)) {
@@ -325,7 +361,10 @@ public final class Fields {
     }
   }
 
-  /** Takes note of a field that is known and means nothing to a swarm of this kind. */
+  /**
+   * Consumes a known field that has no effect in this implementation, and adds a warning if its
+   * value is not empty.
+   */
   void ignore(String name, String why) {
     if (says(name)) {
       warn(at(name) + " has no effect: " + why);
@@ -334,9 +373,10 @@ public final class Fields {
   }
 
   /**
-   * Refuses a field that is known and would change what the client gets, if it says something.
+   * Rejects the request if an unsupported field has a value that is not empty. This is for fields
+   * that cannot be ignored without changing the result that the client expects.
    *
-   * @param remedy what to do instead
+   * @param remedy what the client should do instead, for the error message
    */
   void refuse(String name, String remedy) {
     JsonNode value = unread.get(name.toLowerCase(Locale.ROOT));
@@ -347,7 +387,10 @@ public final class Fields {
     take(name);
   }
 
-  /** Passes over what was not read, with a warning for each field that says something. */
+  /**
+   * Finishes reading this object, and adds a warning for each unread field whose value is not
+   * empty.
+   */
   public void end() {
     unread.entrySet().stream()
         .filter(field -> !isEmpty(field.getValue()))
@@ -369,7 +412,10 @@ public final class Fields {
     return path.isEmpty() ? name : path + "." + name;
   }
 
-  /** Whether a value says nothing: null, false, 0, or nothing but such values. */
+  /**
+   * Returns whether a value is null, false, 0 or an empty string, or is an object or array that
+   * contains only such values.
+   */
   static boolean isEmpty(JsonNode value) {
     if (value.isObject() || value.isArray()) {
       for (JsonNode part : value) {

@@ -9,18 +9,21 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The {@code filters} parameter: {@code {"key":{"value":true}}}, or {@code {"key":["value"]}}. */
+/**
+ * Parses and formats the {@code filters} query parameter, which is either {@code
+ * {"key":{"value":true}}} or {@code {"key":["value"]}}.
+ */
 public final class FilterJson {
   private FilterJson() {}
 
-  /** Writes filters in the form of older clients, which all engines read. */
+  /** Formats filters in the older form with arrays, which all container engines accept. */
   public static String write(Map<String, Set<String>> filters) {
     ObjectNode tree = Json.object();
     filters.forEach((key, values) -> tree.set(key, Json.list(values, Json::text)));
     return tree.toString();
   }
 
-  /** Reads filters; none for an empty text. */
+  /** Parses filters in either form. An empty string yields no filters. */
   public static Map<String, Set<String>> read(String text) {
     Map<String, Set<String>> filters = new LinkedHashMap<>();
     JsonNode tree = Json.parse(text.getBytes(UTF_8), "filters");

@@ -8,7 +8,7 @@ import io.swarm4j.model.HealthTimes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code HealthConfig} of the Engine API. */
+/** Converts between the model's health checks and the Engine API's {@code HealthConfig}. */
 final class HealthJson {
   private static final String NONE = "NONE";
   private static final String EXEC = "CMD";
@@ -16,7 +16,10 @@ final class HealthJson {
 
   private HealthJson() {}
 
-  /** A check, or times for that of the image; the other is null. */
+  /**
+   * A parsed {@code HealthConfig}. It holds either a complete health check, or only timing
+   * overrides for the image's own check. At most one component is non-null.
+   */
   record Health(@Nullable HealthCheck check, @Nullable HealthTimes times) {
     static final Health NONE = new Health(null, null);
   }
@@ -61,7 +64,8 @@ final class HealthJson {
     } else if (probe instanceof Probe.Shell shell) {
       test.add(SHELL).add(shell.line());
     } else {
-      test.add(EXEC).add(probe.toString()); // no command: code of the embedding program
+      // The probe is not a command, such as Java code of the application, so show its description.
+      test.add(EXEC).add(probe.toString());
     }
     return putTimes(
         node,

@@ -8,11 +8,17 @@ import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ports that tasks publish in host mode, with the numbers that the swarm has chosen. */
+/**
+ * Finds the ports that tasks publish in host mode, including the port numbers that the swarm has
+ * allocated.
+ */
 public final class HostPorts {
   private HostPorts() {}
 
-  /** Those of a task, by the spec that it runs. */
+  /**
+   * Returns the host-mode ports of the spec version that the task runs, with allocated port numbers
+   * filled in.
+   */
   public static List<PortSpec> of(Task task, View view) {
     Service service = view.service(task.serviceId());
     List<PortSpec> given =
@@ -23,7 +29,10 @@ public final class HostPorts {
         .toList();
   }
 
-  /** Takes the number out of those given: two ports may be alike but for it. */
+  /**
+   * Returns the allocated port that corresponds to a port without a published number. The match is
+   * removed from {@code given}, because two ports may differ only in their allocated numbers.
+   */
   private static PortSpec numbered(PortSpec port, List<PortSpec> given) {
     for (PortSpec each : given) {
       if (each.withPublished(0).equals(port)) {

@@ -27,11 +27,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes JSON text, and the forms that all objects of the Engine API share. */
+/**
+ * Parses and serializes JSON, and provides helpers for the fields that all objects of the Engine
+ * API share.
+ */
 public final class Json {
   private static final int DEEPEST = 64;
 
-  /** Of a request. A short value takes twenty times its text in a tree. */
+  /**
+   * The maximum number of JSON tokens in a request body. It depends on the heap size, because a
+   * short value takes about twenty times more memory in a parsed tree than as text.
+   */
   private static final long MAX_TOKENS = HeapShare.of(1024, 100_000, Integer.MAX_VALUE);
 
   private static final ObjectMapper MAPPER =
@@ -46,9 +52,10 @@ public final class Json {
   private Json() {}
 
   /**
-   * Reads a JSON object.
+   * Parses a request body as a JSON object.
    *
-   * @throws MalformedRequestException if the text is not one, with the place where it goes wrong
+   * @throws MalformedRequestException if the body is not a JSON object, or has too many tokens. The
+   *     message gives the position of a syntax error.
    */
   public static Fields read(byte[] text) {
     if (text.length > MAX_TOKENS && hasTooManyTokens(text)) {
@@ -68,14 +75,14 @@ public final class Json {
       }
       return count > MAX_TOKENS;
     } catch (IOException malformed) {
-      return false; // parsing names the place
+      return false; // The full parse that follows reports the syntax error and its position.
     }
   }
 
   /**
-   * Any JSON text; an empty one reads as an empty object.
+   * Parses any JSON value. Empty input yields an empty object.
    *
-   * @param name what the text is in the request
+   * @param name the part of the request that is parsed, such as {@code body}, for error messages
    */
   static JsonNode parse(byte[] text, String name) {
     try {
@@ -102,7 +109,7 @@ public final class Json {
         List.of(new Fault(Fault.Code.INVALID, path, value, accepted)));
   }
 
-  /** The text of a tree, with a line end. */
+  /** Serializes a tree as UTF-8, followed by a newline. */
   public static byte[] bytes(JsonNode tree) {
     try (ByteArrayBuilder out = new ByteArrayBuilder();
         JsonGenerator generator = MAPPER.createGenerator(out)) {
@@ -115,30 +122,31 @@ public final class Json {
     }
   }
 
-  /** A tree as finished text, for what many objects of one answer share. */
+  /**
+   * Serializes a tree in advance, so that many objects of one response can embed it without
+   * serializing it again.
+   */
   static RawValue finished(JsonNode tree) {
     return new RawValue(new SerializedString(tree.toString()));
   }
 
-  /** A text by itself. */
+  /** Returns a JSON string node. */
   public static JsonNode text(String text) {
     return JsonNodeFactory.instance.textNode(text);
   }
 
-  /** A new object. */
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** A new array. */
   public static ArrayNode array() {
     return JsonNodeFactory.instance.arrayNode();
   }
 
   /**
-   * Reads an object that another engine has written.
+   * Parses a JSON object into a mutable tree, such as a response of the node's container engine.
    *
-   * @throws MalformedRequestException if it is none
+   * @throws MalformedRequestException if the text is not a JSON object
    */
   public static ObjectNode object(byte[] text) {
     if (parse(text, "body") instanceof ObjectNode object) {
@@ -148,9 +156,9 @@ public final class Json {
   }
 
   /**
-   * Reads an array that another engine has written.
+   * Parses a JSON array into a mutable tree, such as a response of the node's container engine.
    *
-   * @throws MalformedRequestException if it is none
+   * @throws MalformedRequestException if the text is not a JSON array
    */
   public static ArrayNode array(byte[] text) {
     if (parse(text, "body") instanceof ArrayNode array) {
@@ -159,7 +167,10 @@ public final class Json {
     throw refuse("body", text.length + " bytes", "a JSON array");
   }
 
-  /** Adds elements to an array of an object, which may lack it. */
+  /**
+   * Appends the elements of {@code more} to an array field of {@code target}, and returns {@code
+   * target}. The field is created if it is missing.
+   */
   public static ObjectNode append(ObjectNode target, String name, JsonNode more) {
     ArrayNode array =
         target.get(name) instanceof ArrayNode present ? present : target.putArray(name);
@@ -167,12 +178,14 @@ public final class Json {
     return target;
   }
 
-  /** The error body of the Engine API. */
+  /** Returns the body of an Engine API error response with the given message. */
   public static byte[] error(String message) {
     return bytes(object().put("message", message));
   }
 
-  /** The message of an error body; the whole text if it is something else. */
+  /**
+   * Returns the message of an Engine API error body, or the whole body if it has another format.
+   */
   public static String errorText(String body) {
     try {
       return read(body.getBytes(UTF_8)).text("message", body);
@@ -181,7 +194,10 @@ public final class Json {
     }
   }
 
-  /** Head of every stored object: {@code ID}, {@code Version}, and its times. */
+  /**
+   * Returns a new object with the fields that all stored objects have: {@code ID}, {@code Version},
+   * {@code CreatedAt} and {@code UpdatedAt}.
+   */
   static ObjectNode stored(Object id, Meta meta) {
     ObjectNode node = object().put("ID", id.toString());
     node.putObject("Version").put("Index", meta.version());
@@ -189,11 +205,13 @@ public final class Json {
   }
 
   /**
-   * Times are RFC 3339 in UTC, with as many digits of the second as needed: clients that read and
-   * write a time get the same text as those that pass it on.
+   * Formats an instant as RFC 3339 in UTC, without trailing zeros in the fraction of the second.
+   * Clients that parse and reformat the time then produce the same text as clients that pass it
+   * through.
    */
   public static String time(Instant instant) {
-    String text = instant.toString(); // ends with Z, and has no digit of the second or 3, 6 or 9
+    // The text ends with Z, and has 0, 3, 6 or 9 fractional digits.
+    String text = instant.toString();
     int end = text.length() - 1;
     if (text.indexOf('.') >= 0) {
       while (text.charAt(end - 1) == '0') {
@@ -240,14 +258,14 @@ public final class Json {
     }
   }
 
-  /** A map as an object. */
+  /** Converts a map of strings to a JSON object. */
   public static ObjectNode map(Map<String, String> values) {
     ObjectNode node = object();
     values.forEach(node::put);
     return node;
   }
 
-  /** An array with one element per item. */
+  /** Converts a collection to a JSON array by applying {@code form} to each item. */
   public static <T> ArrayNode list(
       Collection<T> items, java.util.function.Function<T, ? extends JsonNode> form) {
     ArrayNode array = array();

@@ -10,15 +10,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a client left out of a {@code ServiceSpec} and therefore does not get back, though others
- * do: some compare the answer with what they have sent.
+ * Tracks the optional fields that a client omitted from a service spec, so that responses omit them
+ * too. Some clients compare the response with their request, and would treat an added default as a
+ * change.
  */
 final class LeftOut {
   static final String TARGET_PORT = "TargetPort";
 
   private static final String TEMPLATE = "TaskTemplate";
 
-  /** Others get these as empty objects, or 0. */
+  /**
+   * The optional fields that are tracked, keyed by path. Unless the client omitted them, responses
+   * contain these fields even if they are an empty object or 0.
+   */
   private static final Map<String, Place> KNOWN =
       Stream.of(
               TEMPLATE + ".ContainerSpec.DNSConfig",
@@ -29,7 +33,10 @@ final class LeftOut {
               TEMPLATE + ".RestartPolicy.Window")
           .collect(Collectors.toUnmodifiableMap(path -> path, Place::of));
 
-  /** Where a field is in a spec. */
+  /**
+   * The location of a field in a serialized spec, as a pointer to its parent object and the field's
+   * name.
+   */
   private record Place(JsonPointer parent, String name) {
     static Place of(String path) {
       JsonPointer whole =
@@ -40,7 +47,7 @@ final class LeftOut {
 
   private LeftOut() {}
 
-  /** Their paths in a spec that was read. */
+  /** Returns the sorted paths of the tracked fields that the client omitted from a parsed spec. */
   static List<String> of(Fields spec) {
     return spec.leftOut().stream()
         .filter(path -> KNOWN.containsKey(path) || path.endsWith(TARGET_PORT))
@@ -48,10 +55,13 @@ final class LeftOut {
         .toList();
   }
 
-  /** Removes them from a spec that was written, unless they say something by now. */
+  /**
+   * Removes the omitted fields from the serialized spec, unless they have been given a value since.
+   */
   static void removeFrom(ObjectNode json, ServiceSpec spec) {
     List<String> paths = spec.leftOut();
-    for (int last = paths.size() - 1; last >= 0; last--) { // what is in an object comes after it
+    // Iterate backwards, so that nested fields are removed before their parent objects.
+    for (int last = paths.size() - 1; last >= 0; last--) {
       String path = paths.get(last);
       Place known = KNOWN.get(path);
       Place place = known == null ? Place.of(path) : known;
@@ -62,7 +72,10 @@ final class LeftOut {
     }
   }
 
-  /** The same for the template of its tasks alone. */
+  /**
+   * Removes the fields that the client omitted from a serialized {@code TaskTemplate}, and returns
+   * the template.
+   */
   static ObjectNode removeFromTask(ObjectNode task, ServiceSpec spec) {
     ObjectNode whole = Json.object();
     whole.set(TEMPLATE, task);
@@ -74,6 +87,7 @@ final class LeftOut {
     JsonNode value = parent.path(name);
     return name.equals(TARGET_PORT)
         ? value.asInt() == parent.path("PublishedPort").asInt()
-        : Fields.isEmpty(value) && !value.has("MemorySwappiness"); // where 0 is a setting
+        // A swappiness of 0 is an explicit setting, not an empty value.
+        : Fields.isEmpty(value) && !value.has("MemorySwappiness");
   }
 }

@@ -4,11 +4,11 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import java.util.List;
 
-/** A request that is not what the Engine API defines, or asks for what is not supported. */
+/** Thrown when a request does not conform to the Engine API, or uses an unsupported feature. */
 public final class MalformedRequestException extends InvalidSpecException {
   private static final long serialVersionUID = 1L;
 
-  /** A refusal that names each faulty place. */
+  /** Creates an exception with one fault for each invalid field. */
   public MalformedRequestException(List<Fault> faults) {
     super(faults);
   }

@@ -7,14 +7,14 @@ import io.swarm4j.model.Mount.MountType;
 import io.swarm4j.model.MountBuilder;
 import java.util.List;
 
-/** {@code Mount} of the Engine API. */
+/** Converts between the model's mounts and the Engine API's {@code Mount}. */
 final class MountJson {
   private static final List<String> BIND_OPTIONS =
       List.of("NonRecursive", "CreateMountpoint", "ReadOnlyNonRecursive", "ReadOnlyForceRecursive");
 
   private MountJson() {}
 
-  @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
+  @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
   static Mount read(Fields fields) {
     MountBuilder mount = MountBuilder.builder();
     mount
@@ -55,7 +55,10 @@ final class MountJson {
     return mount.build();
   }
 
-  /** An option of a tmpfs: a word, or a word and its value. */
+  /**
+   * Converts a tmpfs option, written as {@code name} or {@code name=value}, to a JSON array with
+   * one or two elements.
+   */
   private static ArrayNode words(String option) {
     return Json.list(List.of(option.split("=", 2)), Json::text);
   }

@@ -21,19 +21,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Networks of the Engine API. */
+/** Converts between the model's networks and the network objects of the Engine API. */
 public final class NetworkJson {
   private static final String VNIS = "com.docker.network.driver.overlay.vxlanid_list";
 
   private NetworkJson() {}
 
-  /** Whether a network that is to be created spans the swarm; others are of one node's engine. */
+  /**
+   * Returns whether a {@code NetworkCreate} request asks for a swarm-wide network. Other networks
+   * belong to the container engine of a single node.
+   */
   public static boolean isOfSwarm(byte[] networkCreate) {
     Fields fields = Json.read(networkCreate);
     return "overlay".equals(fields.text("Driver")) || "swarm".equals(fields.text("Scope"));
   }
 
-  /** Reads {@code NetworkCreate}. */
+  /** Parses a {@code NetworkCreate} request. */
   public static NetworkSpec read(Fields fields) {
     NetworkSpecBuilder spec = NetworkSpecBuilder.builder();
     String name = fields.text("Name", "");
@@ -44,7 +47,7 @@ public final class NetworkJson {
           "cannot downgrade network scope for overlay networks: they span the swarm");
     }
     fields.only("Scope", "swarm");
-    fields.maybeFlag("CheckDuplicate"); // names are always unique
+    fields.maybeFlag("CheckDuplicate"); // This field is ignored, because names are always unique.
     fields.refuse("ConfigOnly", "it is for networks of one node; create it at that node's engine");
     fields.refuse("ConfigFrom", "it is for networks of one node; create it at that node's engine");
     spec.name(name)
@@ -83,7 +86,10 @@ public final class NetworkJson {
         reserved);
   }
 
-  /** Writes a network as {@code network ls} and {@code network inspect} show it. */
+  /**
+   * Converts a network to the JSON that {@code docker network ls} and {@code docker network
+   * inspect} expect.
+   */
   public static ObjectNode write(Network network) {
     NetworkSpec spec = network.spec();
     ObjectNode node =
@@ -137,7 +143,10 @@ public final class NetworkJson {
     return given == null ? pool.subnet().first().plus(1) : given;
   }
 
-  /** Adds the containers of one node that are attached. */
+  /**
+   * Adds the {@code Containers} field to a network's JSON. It lists those of the given tasks that
+   * are running and attached to the network.
+   */
   public static void addContainers(ObjectNode node, Network network, List<Task> tasks, View view) {
     ObjectNode containers = node.putObject("Containers");
     for (Task task : tasks) {
@@ -155,7 +164,11 @@ public final class NetworkJson {
     }
   }
 
-  /** Those of the current spec: a guest learns its name and id after its task was made. */
+  /**
+   * Returns the labels of the service's current spec rather than of the task's spec version. The
+   * name and id of a standalone container are stored in these labels only after its placeholder
+   * task has been created.
+   */
   private static Map<String, String> labelsOf(Task task, View view) {
     Service service = view.service(task.serviceId());
     return service == null ? Map.of() : service.spec().labels();
@@ -171,7 +184,10 @@ public final class NetworkJson {
     return guest == null || guest.isEmpty() ? view.nameOf(task) + "." + task.id() : guest;
   }
 
-  /** Adds what {@code docker network inspect --verbose} tells: services and their tasks. */
+  /**
+   * Adds the services on a network and their tasks, which {@code docker network inspect --verbose}
+   * shows.
+   */
   public static void addServices(ObjectNode node, Network network, View view) {
     ObjectNode services = node.putObject("Services");
     for (Service service : view.services()) {
@@ -199,7 +215,10 @@ public final class NetworkJson {
     }
   }
 
-  /** Adds the nodes that have tasks on a network. */
+  /**
+   * Adds the {@code Peers} field to a network's JSON. It lists the nodes that have tasks on the
+   * network.
+   */
   public static void addPeers(ObjectNode node, Network network, View view) {
     Map<String, String> peers = new TreeMap<>();
     for (Task task : view.tasks()) {
@@ -215,7 +234,7 @@ public final class NetworkJson {
     peers.forEach((name, address) -> list.addObject().put("Name", name).put("IP", address));
   }
 
-  /** A task's place on a network. */
+  /** Converts a network to the form in which it appears in a task's {@code NetworksAttachments}. */
   static ObjectNode attached(Network network) {
     NetworkSpec spec = network.spec();
     ObjectNode node = Json.stored(network.id(), network.meta());

@@ -10,11 +10,11 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeSpec;
 import java.util.List;
 
-/** {@code Node} of the Engine API. */
+/** Converts between the model's nodes and the Engine API's {@code Node} and {@code NodeSpec}. */
 public final class NodeJson {
   private NodeJson() {}
 
-  /** Reads {@code NodeSpec}. */
+  /** Parses a {@code NodeSpec}, in which {@code Role} and {@code Availability} are mandatory. */
   public static NodeSpec read(Fields fields) {
     return new NodeSpec(
         fields.text("Name"),
@@ -23,7 +23,9 @@ public final class NodeJson {
         named(fields, "Availability", Availability.class));
   }
 
-  /** Must be there: to take a default would demote a manager, or end a drain, without a word. */
+  /**
+   * Reads a mandatory enum field. A default value could silently demote a manager or end a drain.
+   */
   private static <E extends Enum<E>> E named(Fields fields, String name, Class<E> type) {
     String text = fields.text(name, "");
     return Constants.find(type, text)
@@ -33,7 +35,6 @@ public final class NodeJson {
                     List.of(new Fault(Fault.Code.MISSING, name, text, Constants.texts(type)))));
   }
 
-  /** Writes a node. */
   public static ObjectNode write(Node node, Cluster cluster) {
     ObjectNode json = Json.stored(node.id(), node.meta());
     ObjectNode spec = json.putObject("Spec");

@@ -10,14 +10,18 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code Secret} and {@code Config} of the Engine API. */
+/**
+ * Converts between the model's secrets and configs and the Engine API's {@code Secret} and {@code
+ * Config}.
+ */
 public final class PayloadJson {
   private PayloadJson() {}
 
   /**
-   * Reads {@code SecretSpec}.
+   * Parses a {@code SecretSpec}.
    *
-   * @param present the data that stand where the request has none; null for a new secret
+   * @param present the current data, which is kept if the request has none, or null for a new
+   *     secret
    */
   public static SecretSpec secret(Fields fields, @Nullable Payload present) {
     return new SecretSpec(
@@ -25,9 +29,10 @@ public final class PayloadJson {
   }
 
   /**
-   * Reads {@code ConfigSpec}.
+   * Parses a {@code ConfigSpec}.
    *
-   * @param present the data that stand where the request has none; null for a new config
+   * @param present the current data, which is kept if the request has none, or null for a new
+   *     config
    */
   public static ConfigSpec config(Fields fields, @Nullable Payload present) {
     return new ConfigSpec(
@@ -54,14 +59,14 @@ public final class PayloadJson {
     return !driver.isEmpty();
   }
 
-  /** Writes a secret, without its data: those never leave the swarm this way. */
+  /** Converts a secret to JSON without its data, which the Engine API never returns. */
   public static ObjectNode write(Secret secret) {
     ObjectNode node = Json.stored(secret.id(), secret.meta());
     node.set("Spec", spec(secret.spec().name(), secret.spec().labels(), secret.spec().templated()));
     return node;
   }
 
-  /** Writes a config with its data. */
+  /** Converts a config to JSON, including its Base64-encoded data. */
   public static ObjectNode write(Config config) {
     ObjectNode node = Json.stored(config.id(), config.meta());
     ObjectNode spec = spec(config.spec().name(), config.spec().labels(), config.spec().templated());

@@ -7,7 +7,7 @@ import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.Placement.SpreadPreference;
 import java.util.Objects;
 
-/** {@code Placement} of the Engine API. */
+/** Converts between the model's placement rules and the Engine API's {@code Placement}. */
 final class PlacementJson {
   private PlacementJson() {}
 

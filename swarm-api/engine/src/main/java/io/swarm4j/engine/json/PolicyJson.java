@@ -11,7 +11,10 @@ import io.swarm4j.model.UpdatePolicyBuilder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** {@code RestartPolicy} and {@code UpdateConfig} of the Engine API. */
+/**
+ * Converts between the model's restart and update policies and the Engine API's {@code
+ * RestartPolicy} and {@code UpdateConfig}.
+ */
 final class PolicyJson {
   private PolicyJson() {}
 
@@ -58,7 +61,10 @@ final class PolicyJson {
         .build();
   }
 
-  /** The API has 32-bit fractions: 0.2 arrives as 0.20000000298. */
+  /**
+   * Removes the rounding error from a ratio. The Engine API uses 32-bit floats, so 0.2 may arrive
+   * as 0.20000000298.
+   */
   private static double ratio(double value) {
     return Double.parseDouble(Float.toString((float) value));
   }
@@ -70,7 +76,8 @@ final class PolicyJson {
         .put("Monitor", policy.monitor().toNanos());
     double ratio = policy.maxFailureRatio();
     if (ratio == (int) ratio) {
-      node.put("MaxFailureRatio", (int) ratio); // the CLI 29 shows a number as it is written
+      // Write 0 rather than 0.0, because version 29 of the docker CLI prints the number verbatim.
+      node.put("MaxFailureRatio", (int) ratio);
     } else {
       node.put("MaxFailureRatio", ratio);
     }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code Privileges} of the Engine API: what the model keeps as the security options of container
- * engines.
+ * Converts between the Engine API's {@code Privileges} and the model's security options, which are
+ * strings such as {@code no-new-privileges=true}.
  */
 final class PrivilegesJson {
   private static final String NO_NEW_PRIVILEGES = "no-new-privileges=true";
@@ -26,7 +26,7 @@ final class PrivilegesJson {
 
   private PrivilegesJson() {}
 
-  /** Reads the security options. */
+  /** Parses {@code Privileges} into a list of security options. */
   static List<String> read(Fields fields) {
     fields.refuse("CredentialSpec", "it is for containers of Windows, which no runtime has");
     List<String> options = new ArrayList<>();
@@ -75,7 +75,10 @@ final class PrivilegesJson {
     return options;
   }
 
-  /** Writes the security options, if there are any that the Engine API has words for. */
+  /**
+   * Adds the {@code Privileges} field to {@code target}, if any security option can be expressed in
+   * the Engine API.
+   */
   static void put(ObjectNode target, Privileges privileges) {
     ObjectNode node = Json.object();
     Map<String, String> label = new TreeMap<>();

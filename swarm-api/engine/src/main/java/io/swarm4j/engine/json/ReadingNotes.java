@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is found while a request is read: warnings, parts that it leaves out and, where faults are
- * collected, what is wrong with its parts. Not thread-safe.
+ * Collects the findings from parsing one request: warnings, omitted fields and, if enabled, the
+ * faults of all nested objects. This class is not thread-safe.
  */
 final class ReadingNotes {
   private final List<String> warnings = new ArrayList<>();
@@ -22,7 +22,7 @@ final class ReadingNotes {
   private Set<String> unknown = Set.of();
   private boolean collecting;
 
-  /** From now on, fields of these names count as unknown. */
+  /** Sets the field names that are treated as unknown for the rest of the request. */
   void unknown(Set<String> names) {
     unknown = names;
   }
@@ -39,7 +39,7 @@ final class ReadingNotes {
     return List.copyOf(warnings);
   }
 
-  /** Takes note of a part that is not there. */
+  /** Records that the request omitted the field with the given path. */
   void leftOut(String path) {
     leftOut.add(path);
   }
@@ -48,12 +48,15 @@ final class ReadingNotes {
     return leftOut;
   }
 
-  /** From now on a part that is refused does not keep the others from being read. */
+  /** Enables the collection of faults, so that parsing continues after an invalid nested object. */
   void collect() {
     collecting = true;
   }
 
-  /** A part of the request; null if it was refused and the others are to be read nevertheless. */
+  /**
+   * Runs the reader for one part of the request. If the part is invalid and faults are being
+   * collected, records the faults and returns null.
+   */
   <T> @Nullable T part(Supplier<T> reader) {
     int before = faults.size();
     try {
@@ -68,9 +71,9 @@ final class ReadingNotes {
   }
 
   /**
-   * The whole request.
+   * Runs the reader for the whole request, and returns its result if no fault was found.
    *
-   * @throws InvalidSpecException with all that was found
+   * @throws InvalidSpecException with all faults that were collected
    */
   <T> T complete(Supplier<T> reader) {
     T whole = part(reader);
@@ -85,7 +88,12 @@ final class ReadingNotes {
         : new InvalidSpecException(faults);
   }
 
-  /** What is missing where parts of it were refused is missing for that reason. */
+  /**
+   * Records the faults of a rejected object. If one of its nested objects was already rejected,
+   * faults about missing values are dropped, because they only result from that rejection.
+   *
+   * @param before the number of faults that had been recorded before the object was read
+   */
   private void add(InvalidSpecException refused, int before) {
     List<Fault> news =
         refused.faults().stream()

@@ -16,8 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a spec refers to. Where the spec before refers to the same object in other words, such
- * as by name and not by id, those words are kept: an update must not replace tasks for a spelling.
+ * Parses the references to networks, secrets and configs in a service spec. If the current spec
+ * refers to the same object in another way, such as by name instead of by id, the current reference
+ * is kept. Otherwise, an update would replace tasks although nothing has changed.
  */
 record References(State state, @Nullable ServiceSpec present) {
 
@@ -100,6 +101,6 @@ record References(State state, @Nullable ServiceSpec present) {
         mode == null ? FileTarget.DEFAULT_MODE : mode);
   }
 
-  /** A secret or config by id or name, and where a task finds it. */
+  /** The id or name of a secret or config, and the file in which a task receives its data. */
   private record Reference(String object, FileTarget file) {}
 }

@@ -8,7 +8,10 @@ import io.swarm4j.model.Resources;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Resources of tasks and nodes in the Engine API. */
+/**
+ * Converts between the model's resource limits, reservations and capacities and their JSON in the
+ * Engine API.
+ */
 final class ResourcesJson {
   private ResourcesJson() {}
 
@@ -33,7 +36,8 @@ final class ResourcesJson {
         noneAsNull(limits),
         noneAsNull(reservations),
         pids[0],
-        swap == null || (swap == 0 && !limited) ? null : swap, // an empty value is never refused
+        // Treat 0 without a memory limit as unset, because empty values must never be rejected.
+        swap == null || (swap == 0 && !limited) ? null : swap,
         swappiness == null || swappiness == -1 ? null : swappiness);
   }
 

@@ -7,14 +7,15 @@ import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.store.View;
 import java.time.Instant;
 
-/** {@code Service} of the Engine API. */
+/** Converts a service to the Engine API's {@code Service}. */
 public final class ServiceJson {
   private ServiceJson() {}
 
   /**
-   * Writes a service.
+   * Converts a service to JSON.
    *
-   * @param defaults whether to write defaults where its spec says nothing
+   * @param defaults whether to write default values for the settings that the service's spec leaves
+   *     unset
    */
   public static ObjectNode write(Service service, boolean defaults, View view) {
     ObjectNode node = Json.stored(service.id(), service.meta());
@@ -25,7 +26,8 @@ public final class ServiceJson {
     }
     node.set("Endpoint", EndpointJson.endpoint(service, view));
     UpdateStatus status = service.updateStatus();
-    // An update that changes nothing has not been rolled back, whatever became of the one before.
+    // If the client resent an unchanged spec, omit the status of the previous, finished update.
+    // Otherwise, the client could conclude that its own update was rolled back.
     boolean over = status != null && (isOver(status.state()) || service.spec().mode().isJob());
     if (status != null && !(service.repeated() && over)) {
       node.set("UpdateStatus", status(status));

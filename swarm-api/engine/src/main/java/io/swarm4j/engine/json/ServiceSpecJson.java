@@ -15,23 +15,32 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** {@code ServiceSpec} of the Engine API. */
+/**
+ * Converts between the model's {@link ServiceSpec} and the Engine API's {@code ServiceSpec}.
+ *
+ * <p>The model has settings for which the Engine API has no field. Additional placement and release
+ * settings are therefore encoded as service labels, and the others are carried over from the
+ * current spec, so that an update by a Docker client does not reset them. Parsing reports the
+ * faults of all parts of a spec together.
+ *
+ * <p>This class has no state, and runs on the thread that handles the request.
+ */
 public final class ServiceSpecJson {
   private ServiceSpecJson() {}
 
   /**
-   * Reads a spec.
+   * Parses a service spec.
    *
-   * @param present the spec that it replaces, from which it takes what the Engine API can not say;
-   *     null for a new service
-   * @param state tells what names and ids mean
-   * @throws io.swarm4j.model.InvalidSpecException with what is wrong in any part of it
+   * @param present the spec being replaced, which supplies the settings that the Engine API cannot
+   *     express, or null for a new service
+   * @param state the state in which names and ids are resolved
+   * @throws io.swarm4j.model.InvalidSpecException with the faults of all parts of the spec
    */
   public static ServiceSpec read(Fields fields, @Nullable ServiceSpec present, State state) {
     return fields.whole(all -> parts(all, present, state));
   }
 
-  @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
+  @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
   private static ServiceSpec parts(Fields fields, @Nullable ServiceSpec present, State state) {
     ServiceSpecBuilder spec =
         present == null ? ServiceSpecBuilder.builder() : ServiceSpecBuilder.builder(present);
@@ -65,7 +74,8 @@ public final class ServiceSpecJson {
         fields.object(
             "EndpointSpec",
             endpoint -> EndpointJson.read(endpoint, present == null ? null : present.endpoint())));
-    // Before version 1.25 networks stood here. Those of the tasks come first.
+    // Before API version 1.25, networks were a field of the service spec. The networks of the task
+    // template take precedence.
     List<NetworkAttachmentSpec> networks = references.networks(fields, "Networks");
     boolean here = !networks.isEmpty() && spec.task() != null && spec.task().networks().isEmpty();
     spec.networksOfService(here);
@@ -76,7 +86,8 @@ public final class ServiceSpecJson {
   }
 
   private static ServiceMode mode(Fields fields) {
-    fields.only("Mode", "REPLICATED", "GLOBAL"); // docker-java names the mode a second time
+    // The docker-java client also sends the mode as a string.
+    fields.only("Mode", "REPLICATED", "GLOBAL");
     ServiceMode replicated =
         fields.object(
             "Replicated",
@@ -114,10 +125,10 @@ public final class ServiceSpecJson {
   }
 
   /**
-   * Writes a spec.
+   * Converts a service spec to JSON.
    *
-   * @param defaults whether to write defaults where the spec says nothing
-   * @param state tells the ids of what the spec names
+   * @param defaults whether to write default values for the settings that the spec leaves unset
+   * @param state the state in which the names of networks, secrets and configs are resolved to ids
    */
   public static ObjectNode write(ServiceSpec spec, boolean defaults, State state) {
     ObjectNode node = Json.object().put("Name", spec.name());

@@ -12,25 +12,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lists of services. Their texts are kept from one list to the next, since most services do not
- * change in between; only their tasks are counted anew. Thread-safe.
+ * Serializes lists of services, and caches each service's JSON between requests because most
+ * services rarely change. The task counts are computed for every request. This class is
+ * thread-safe.
  */
 public final class ServiceTexts {
   private static final byte[] STATUS =
       ",\"ServiceStatus\":".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
-  /** Soft, since it holds on to secrets and configs that were removed since. */
+  /**
+   * The view for which the cached JSON was written. The reference is soft, because the view retains
+   * secrets and configs that may have been removed since.
+   */
   private SoftReference<View> writtenFor = new SoftReference<>(View.EMPTY);
 
   private Map<ServiceId, Text> texts = new HashMap<>();
 
-  /** A service and its JSON, without the brace at the end. */
+  /**
+   * A cache entry with a service and its JSON. The closing brace is omitted, so that the task
+   * counts can be appended.
+   */
   private record Text(Service service, byte[] json) {}
 
   /**
-   * The array of some services of a view.
+   * Serializes the given services as a JSON array.
    *
-   * @param counts whether to count the tasks of each
+   * @param counts whether to add the task counts of each service as {@code ServiceStatus}
    */
   public synchronized byte[] list(List<Service> services, boolean counts, View view) {
     forget(view);
@@ -63,7 +70,10 @@ public final class ServiceTexts {
     return known.json();
   }
 
-  /** Drops what holds ids of networks, secrets and configs that changed, and removed services. */
+  /**
+   * Evicts the entries of removed services. If any network, secret or config has changed, the whole
+   * cache is cleared, because the cached JSON contains their ids.
+   */
   private void forget(View view) {
     View former = writtenFor.get();
     if (former == null || !view.sharesReferencesWith(former)) {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code Task} of the Engine API. One writer serves one answer: what many tasks share is made once.
- * Not thread-safe.
+ * Converts tasks to the Engine API's {@code Task}. An instance serves one response, and serializes
+ * the specs and networks that tasks share only once. This class is not thread-safe.
  */
 public final class TaskJson {
   private static final int MAX_REMEMBERED_CHARS = 256 << 10;
@@ -31,12 +31,15 @@ public final class TaskJson {
   private final Map<SpecKey, RawValue> specs = new HashMap<>();
   private final Map<NetworkId, RawValue> networks = new HashMap<>();
 
-  /** A writer for tasks of a view. */
+  /** Creates a converter for the tasks of a view. */
   public TaskJson(View view) {
     this.view = view;
   }
 
-  /** Writes a task. */
+  /**
+   * Converts a task to JSON. The {@code Err} field also describes any move of the task to another
+   * node.
+   */
   public ObjectNode write(Task task) {
     return write(task, Relocation.remark(view, task));
   }
@@ -117,7 +120,9 @@ public final class TaskJson {
   private <K> RawValue remember(Map<K, RawValue> texts, K key, ObjectNode tree) {
     RawValue text = Json.finished(tree);
     int length = ((SerializableString) text.rawValue()).charLength();
-    if (length > room) { // tasks of one service mostly follow each other
+    // Clear the cache when it is full. Little is lost, because the tasks of a service are usually
+    // adjacent.
+    if (length > room) {
       specs.clear();
       networks.clear();
       room = MAX_REMEMBERED_CHARS;

@@ -15,17 +15,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task's place on one network, where it has an address of each family.
+ * The attachment of a task to one network, with at most one IPv4 and one IPv6 address.
  *
- * @param network null if it is gone
- * @param addresses in the order in which they were given, with the lengths of their prefixes
+ * @param network the network, or null if it has been removed
+ * @param addresses the task's addresses with their prefix lengths, in the order of allocation
  */
 record TaskPlace(@Nullable Network network, List<Subnet> addresses) {
   TaskPlace {
     addresses = List.copyOf(addresses);
   }
 
-  /** All places of a task, in the order of its attachments. */
+  /** Groups the addresses of a task by network, in the order of the task's attachments. */
   static List<TaskPlace> of(Task task, State state) {
     Map<NetworkId, List<Ip>> byNetwork = new LinkedHashMap<>();
     for (Attachment attachment : task.attachments()) {
@@ -44,7 +44,10 @@ record TaskPlace(@Nullable Network network, List<Subnet> addresses) {
     return places;
   }
 
-  /** An address with the prefix of the pool that it is of; alone if there is none. */
+  /**
+   * Returns an address with the prefix length of the network's subnet that contains it. If no
+   * subnet does, the prefix is /32 or /128.
+   */
   static Subnet withPrefix(Ip address, @Nullable Network network) {
     List<IpPool> pools = network == null ? List.of() : network.pools();
     return pools.stream()
@@ -59,7 +62,10 @@ record TaskPlace(@Nullable Network network, List<Subnet> addresses) {
     return network != null && network.id().equals(other.id());
   }
 
-  /** Its address of a family; null if it has none. */
+  /**
+   * Returns the task's IPv4 or IPv6 address on this network, or null if the task has no address of
+   * that family.
+   */
   @Nullable Subnet address(boolean v4) {
     for (Subnet each : addresses) {
       if (each.address().isV4() == v4) {
@@ -69,7 +75,10 @@ record TaskPlace(@Nullable Network network, List<Subnet> addresses) {
     return null;
   }
 
-  /** The same as text; empty if it has none. */
+  /**
+   * Returns the task's IPv4 or IPv6 address in CIDR notation, or an empty string if the task has no
+   * address of that family.
+   */
   String text(boolean v4) {
     Subnet address = address(v4);
     return address == null ? "" : address.toString();

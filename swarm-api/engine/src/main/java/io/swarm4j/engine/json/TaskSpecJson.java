@@ -9,11 +9,14 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.store.State;
 import org.jspecify.annotations.Nullable;
 
-/** {@code TaskSpec} of the Engine API, {@code TaskTemplate} within services. */
+/**
+ * Converts between the model's task spec and the Engine API's {@code TaskSpec}, which is the {@code
+ * TaskTemplate} of a service.
+ */
 public final class TaskSpecJson {
   private TaskSpecJson() {}
 
-  @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
+  @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
   static TaskSpec read(Fields fields, @Nullable TaskSpec present, References references) {
     TaskSpecBuilder spec =
         present == null ? TaskSpecBuilder.builder() : TaskSpecBuilder.builder(present);
@@ -42,7 +45,10 @@ public final class TaskSpecJson {
     return spec.build();
   }
 
-  /** Writes a spec; see {@link ServiceSpecJson#write}. */
+  /**
+   * Converts a task spec to JSON. The parameters have the same meaning as in {@link
+   * ServiceSpecJson#write}.
+   */
   public static ObjectNode write(TaskSpec spec, boolean defaults, State state) {
     ObjectNode node = Json.object();
     node.set("ContainerSpec", ContainerSpecJson.write(spec.container(), defaults, state));

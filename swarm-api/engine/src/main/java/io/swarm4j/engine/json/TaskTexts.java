@@ -12,26 +12,31 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lists of tasks. Their texts are kept from one list to the next, up to some megabytes, since most
- * tasks do not change in between. Thread-safe.
+ * Serializes lists of tasks, and caches each task's JSON between requests because most tasks rarely
+ * change. The cache is limited to between 1 and 16 MiB, depending on the heap size. This class is
+ * thread-safe.
  */
 public final class TaskTexts {
   private static final long MAX_BYTES = HeapShare.of(32, 1 << 20, 16 << 20);
 
-  /** Soft, since it holds on to secrets and configs that were removed since. */
+  /**
+   * The view for which the cached JSON was written. The reference is soft, because the view retains
+   * secrets and configs that may have been removed since.
+   */
   private SoftReference<View> writtenFor = new SoftReference<>(View.EMPTY);
 
   private final Map<TaskId, Text> texts = new HashMap<>();
   private int bytes;
 
   /**
-   * A task and its JSON.
+   * A cache entry with a task and its JSON.
    *
-   * @param remark what is told of it that other tasks decide
+   * @param remark the text of the {@code Err} field. It is compared separately, because it also
+   *     depends on other tasks, such as a successor on another node.
    */
   private record Text(Task task, String remark, byte[] json) {}
 
-  /** The array of some tasks of a view. */
+  /** Serializes the given tasks as a JSON array. */
   public synchronized byte[] list(List<Task> tasks, View view) {
     View former = writtenFor.get();
     if (bytes > MAX_BYTES || former == null || !view.sharesReferencesWith(former)) {
@@ -47,7 +52,7 @@ public final class TaskTexts {
         out.append(',');
       }
       byte[] text = text(tasks.get(i), json, view);
-      out.write(text, 0, text.length - 1); // without the line end
+      out.write(text, 0, text.length - 1); // Omit the trailing newline.
     }
     out.append(']');
     out.append('\n');

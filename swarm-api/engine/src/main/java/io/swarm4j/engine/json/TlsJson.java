@@ -10,11 +10,19 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code TLSInfo} of the Engine API: whom nodes trust, and who has signed their certificates. */
+/**
+ * Builds the Engine API's {@code TLSInfo}, which has the root certificate that a node trusts and
+ * the issuer of the node's certificate.
+ */
 final class TlsJson {
   private final List<X509Certificate> roots = new ArrayList<>();
 
-  /** For a swarm with an authority; null for one whose nodes need no certificates. */
+  /**
+   * Creates a converter for the current root certificate and, during a rotation, the new root
+   * certificate.
+   *
+   * @param authority the swarm's certificate authority, or null if its nodes need no certificates
+   */
   TlsJson(@Nullable Authority authority) {
     if (authority != null) {
       roots.add(Certificates.parse(authority.root()).get(0));
@@ -34,7 +42,10 @@ final class TlsJson {
     return node;
   }
 
-  /** What a node has said of its certificate, as far as the roots are known. */
+  /**
+   * Returns the {@code TLSInfo} for the root and issuer fingerprints that a node has reported. A
+   * fingerprint that matches none of the swarm's roots is omitted.
+   */
   ObjectNode of(NodeDescription.@Nullable Trust trust) {
     ObjectNode node = Json.object();
     if (trust != null) {

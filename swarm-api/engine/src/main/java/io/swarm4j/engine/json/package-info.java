@@ -1,4 +1,9 @@
-/** The JSON of the Engine API, to and from the model; the one place that knows Jackson. */
+/**
+ * Converts between the JSON of the Docker Engine API and the swarm's model, using Jackson trees.
+ *
+ * <p>Start with {@link io.swarm4j.engine.json.ServiceSpecJson} for a typical conversion, and with
+ * {@link io.swarm4j.engine.json.Fields} for the parsing of requests.
+ */
 @Internal
 @NullMarked
 package io.swarm4j.engine.json;
