@@ -6,7 +6,10 @@ import io.swarm4j.internal.ArtifactVersions;
 public final class Product {
   public static final String NAME = "Swarm4J";
 
-  /** Of the library, in numbers alone, which clients compare; 0.5.0 for folders of classes. */
+  /**
+   * The library version without its qualifier, because clients compare versions numerically. A
+   * fixed fallback is used when the classes are loaded from a directory rather than a JAR.
+   */
   public static final String VERSION =
       ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.5.0");
 
