@@ -17,31 +17,40 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Small questions about networks that the allocator, discovery and admission ask alike. */
+/** Network lookups and predicates that the allocator, service discovery and admission share. */
 public final class NetworkLookup {
-  /** The subnet that a new swarm asks for its ingress network, unless that is on loopback. */
+  /**
+   * The subnet that a new swarm requests for its ingress network, unless the swarm uses loopback
+   * addresses.
+   */
   public static final Subnet USUAL_INGRESS = Subnet.parse("10.255.0.0/16");
 
-  /** With the value {@code true}, it makes a service of the default scope a router. */
+  /**
+   * The service label that, with the value {@code true}, makes a service of the default scope a
+   * router. A router may connect to the services of all scopes.
+   */
   public static final String ROUTER_LABEL = "swarm4j.scopes.router";
 
-  /** The network of a scope that its tasks are on in the kernel's data plane if they name none. */
+  /**
+   * The name of the network that a named scope's tasks join in the kernel data plane if their spec
+   * lists no network.
+   */
   public static final String DEFAULT_OF_SCOPE = "default";
 
-  /** Drivers whose networks are a matter of each node alone. */
+  /** The drivers whose networks are local to each node instead of spanning the swarm. */
   private static final Set<String> NODE_LOCAL =
       Set.of("host", "bridge", "none", "null", "macvlan", "ipvlan");
 
   private static final String BRIDGE = "bridge";
 
-  /** Length of the ids that lists show. */
+  /** The length of the abbreviated ids that listings such as {@code docker network ls} show. */
   private static final int SHORT_ID = 12;
 
   private NetworkLookup() {}
 
   /**
-   * The network that a spec refers to by id or name, {@link BuiltInNetworks} included; null if
-   * there is none.
+   * Returns the network with the given id or name, or null if there is none. The search includes
+   * the {@link BuiltInNetworks}.
    */
   public static @Nullable Network find(State state, String reference) {
     if (reference.length() == Id.TEXT_LENGTH) {
@@ -54,7 +63,10 @@ public final class NetworkLookup {
     return named == null ? BuiltInNetworks.find(reference) : named;
   }
 
-  /** Whether a client names a network, or gives at least as much of its id as lists show. */
+  /**
+   * Returns whether the reference is the network's name, or a prefix of its id with at least 12
+   * characters.
+   */
   public static boolean isMeant(Network network, String reference) {
     return network.name().equals(reference)
         || (reference.length() >= SHORT_ID && network.id().toString().startsWith(reference));
@@ -68,7 +80,10 @@ public final class NetworkLookup {
     }
   }
 
-  /** The network that carries published ports; null if there is none. */
+  /**
+   * Returns the ingress network, which carries the traffic of published ports, or null if there is
+   * none.
+   */
   public static @Nullable Network ingress(State state) {
     for (Network network : state.networks()) {
       if (network.spec().ingress()) {
@@ -78,14 +93,19 @@ public final class NetworkLookup {
     return null;
   }
 
-  /** Whether the swarm gives out this network's addresses; false for those that each node keeps. */
+  /**
+   * Returns whether the swarm allocates the addresses of the network. This is false for node-local
+   * networks such as {@code host}.
+   */
   public static boolean hasAddresses(Network network) {
     return hasAddresses(network.spec());
   }
 
   /**
-   * The same of a network that is about to be. Stack files that were written for a single engine
-   * ask for the driver {@code bridge}; what they mean is a network of their own.
+   * Returns whether the swarm would allocate the addresses of a network with this spec.
+   *
+   * <p>A user-created network with the driver {@code bridge} counts as a swarm network. Stack files
+   * written for a single engine use that driver when they just want a network of their own.
    */
   public static boolean hasAddresses(NetworkSpec spec) {
     return !NODE_LOCAL.contains(spec.driver())
@@ -93,14 +113,17 @@ public final class NetworkLookup {
   }
 
   /**
-   * The node's own network that a task runs on, such as {@code host}; null if it is on none.
+   * Returns the built-in, node-local network that a task runs on, such as {@code host}, or null if
+   * the task uses none.
    *
-   * @param spec what the task runs
+   * @param spec the version of the service spec that the task runs
    */
   public static @Nullable Network ofNode(Task task, ServiceSpec spec) {
     long given = task.attachments().stream().map(Attachment::network).distinct().count();
     if (given > (publishesIngress(spec) ? 1 : 0)) {
-      return null; // the swarm has networks for it, whatever their names are
+      // The task has addresses on swarm networks, so its spec refers to those, whatever their names
+      // are.
+      return null;
     }
     return spec.task().networks().stream()
         .map(wish -> BuiltInNetworks.find(wish.network()))
@@ -109,14 +132,20 @@ public final class NetworkLookup {
         .orElse(null);
   }
 
-  /** Whether a service may call those of all scopes. */
+  /**
+   * Returns whether the service is a router, which may connect to the services of all scopes. A
+   * router is a service of the default scope that has the label {@link #ROUTER_LABEL} and is not
+   * removed.
+   */
   public static boolean isRouter(Service service) {
     return service.scope().isEmpty()
         && !service.isRemoved()
         && "true".equals(service.spec().labels().get(ROUTER_LABEL));
   }
 
-  /** Whether a service publishes a port on every node. */
+  /**
+   * Returns whether the spec publishes at least one port in ingress mode, that is, on every node.
+   */
   public static boolean publishesIngress(ServiceSpec spec) {
     return spec.endpoint().ports().stream()
         .anyMatch(port -> port.publishMode() == PublishMode.INGRESS);

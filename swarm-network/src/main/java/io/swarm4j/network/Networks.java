@@ -14,22 +14,30 @@ import org.jspecify.annotations.Nullable;
 public final class Networks {
   private Networks() {}
 
-  /** The network that a spec refers to by id or name; null if there is none. */
+  /** Returns the network with the given id or name, or null if there is none. */
   public static @Nullable Network find(State state, String reference) {
     return NetworkLookup.find(state, reference);
   }
 
-  /** The network that carries published ports; null if there is none. */
+  /**
+   * Returns the ingress network, which carries the traffic of published ports, or null if there is
+   * none.
+   */
   public static @Nullable Network ingress(State state) {
     return NetworkLookup.ingress(state);
   }
 
-  /** Whether the swarm gives out this network's addresses; false for those that each node keeps. */
+  /**
+   * Returns whether the swarm allocates the addresses of the network. This is false for node-local
+   * networks such as {@code host}.
+   */
   public static boolean hasAddresses(Network network) {
     return NetworkLookup.hasAddresses(network);
   }
 
-  /** Whether a service publishes a port on every node. */
+  /**
+   * Returns whether the spec publishes at least one port in ingress mode, that is, on every node.
+   */
   public static boolean publishesIngress(ServiceSpec spec) {
     return NetworkLookup.publishesIngress(spec);
   }

@@ -30,11 +30,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows from commit to commit who holds which address and published port, and tells of each that
- * gets a second holder or can have none.
+ * Tracks the owner of every address and published port from commit to commit, and reports each
+ * allocation that has two owners or is invalid.
  *
- * <p>A commit takes time proportional to what it touches, however large the swarm is. Not
- * thread-safe.
+ * <p>Checking a commit takes time proportional to the objects that it changes, not to the size of
+ * the swarm. This class is not thread-safe.
  */
 public final class AllocationAudit {
   private final Map<Claim, Id> holders = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ public final class AllocationAudit {
   private final Map<NetworkId, List<AddressPool>> pools = new HashMap<>();
   private long revision;
 
-  /** Something that can have one holder. */
+  /** An address or a published port, which must have at most one owner. */
   private sealed interface Claim {}
 
   private record Address(NetworkId network, Ip ip) implements Claim {
@@ -62,9 +62,9 @@ public final class AllocationAudit {
   private AllocationAudit() {}
 
   /**
-   * Looks at all of a state.
+   * Checks a complete state, and returns an audit that can follow the subsequent commits.
    *
-   * @param defect hears, in words, what is wrong
+   * @param defect receives a description of each violation
    */
   public static AllocationAudit of(State state, Consumer<String> defect) {
     AllocationAudit audit = new AllocationAudit();
@@ -77,15 +77,15 @@ public final class AllocationAudit {
     return audit;
   }
 
-  /** The revision up to which it has looked. */
+  /** Returns the revision of the last state that was checked. */
   public long revision() {
     return revision;
   }
 
   /**
-   * Looks at what the next commit touched.
+   * Checks the objects that the next commit has changed.
    *
-   * @param defect hears, in words, what is wrong since
+   * @param defect receives a description of each violation that the commit causes
    */
   public void follow(Commit commit, Consumer<String> defect) {
     revision = commit.revision();
@@ -98,7 +98,8 @@ public final class AllocationAudit {
       if (change.latest() instanceof Service service) {
         services.add(service.id());
       } else if (change.latest() instanceof Task task && change.after() == null) {
-        services.add(task.serviceId()); // which may have waited for its last task to go
+        // A removed service keeps its allocations until its last task is deleted.
+        services.add(task.serviceId());
       } else if (change.latest() instanceof Network network) {
         networks.add(network.id());
       }
@@ -137,7 +138,10 @@ public final class AllocationAudit {
     pools.put(network.id(), network.pools().stream().map(AddressPool::new).toList());
   }
 
-  /** A network has changed or is gone, and all that is held there must fit it. */
+  /**
+   * Reloads the pools of a changed or deleted network, and reports the allocated addresses that no
+   * longer fit into them.
+   */
   private void review(State state, NetworkId id, Consumer<String> defect) {
     pools.remove(id);
     Network network = state.network(id);
@@ -185,7 +189,7 @@ public final class AllocationAudit {
     }
   }
 
-  /** What a task or node has. */
+  /** Returns the addresses that a task or node owns, or an empty list for any other object. */
   private static List<Claim> claimsOf(@Nullable StoreObject object) {
     if (object instanceof Task task && Holdings.isHolder(task)) {
       return claimsOf(task.attachments());

@@ -29,20 +29,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The invariant of allocation: every subnet, VXLAN identifier, address and published port has
- * exactly one holder, and every holder lives.
+ * Checks the allocator's invariant: every allocated subnet, VXLAN identifier, address and published
+ * port has exactly one owner, and that owner still exists.
  */
 public final class AllocationCheck {
   private AllocationCheck() {}
 
-  /** What is wrong in {@code state}, in words; empty if nothing is. */
+  /**
+   * Returns a description of each violation of the allocation invariant in {@code state}, or an
+   * empty list if there is none.
+   */
   public static List<String> verify(State state) {
     List<String> defects = new ArrayList<>();
     AllocationAudit.of(state, defects::add);
     return defects;
   }
 
-  /** Whether subnets and VXLAN identifiers are those of one network each. */
+  /**
+   * Reports each VXLAN identifier that two networks share, and each pair of overlapping subnets.
+   */
   static void verifyNetworks(State state, Consumer<String> defect) {
     Map<Integer, NetworkId> vnis = new HashMap<>();
     Map<Subnet, NetworkId> subnets = new TreeMap<>((a, b) -> a.first().compareTo(b.first()));
@@ -73,7 +78,10 @@ public final class AllocationCheck {
         : List.of();
   }
 
-  /** Tasks that wait for an address although every network that they shall be in has a free one. */
+  /**
+   * Returns a description of each task that waits for an address although all of its networks have
+   * free addresses.
+   */
   public static List<String> needlessWaits(State state) {
     List<String> found = new ArrayList<>();
     Holdings holdings = Holdings.of(state);
@@ -93,7 +101,8 @@ public final class AllocationCheck {
     networks.add(NetworkLookup.ingress(state));
     for (NetworkAttachmentSpec wish : state.specOf(task).task().networks()) {
       if (wish.address() != null) {
-        return false; // that one may be taken
+        // The task needs a fixed address, which may be in use although others are free.
+        return false;
       }
       networks.add(NetworkLookup.find(state.in(task.scope()), wish.network()));
     }
@@ -104,7 +113,10 @@ public final class AllocationCheck {
                     && holdings.usage(network).stream().anyMatch(usage -> usage.free() > 0));
   }
 
-  /** Where a ledger and the store do not agree on who holds what. */
+  /**
+   * Returns a description of each difference between the allocator's in-memory allocations and the
+   * allocations in the store.
+   */
   static List<String> differences(AllocatorState allocations, State state) {
     List<String> found = new ArrayList<>();
     Holdings holdings = Holdings.of(state);
@@ -133,8 +145,9 @@ public final class AllocationCheck {
   }
 
   /**
-   * An address that its service has set aside, and that no task of it uses now. While a new spec
-   * waits for something scarce, what an earlier one was given stays.
+   * Returns whether the entry is a fixed address that a service has reserved and that none of its
+   * tasks currently uses. Earlier specs count too, because a service keeps its old reservations
+   * while its new spec waits for a resource.
    */
   private static boolean isReservation(
       State state, Network network, Map.Entry<Ip, Id> held, SortedMap<Ip, Id> stored) {

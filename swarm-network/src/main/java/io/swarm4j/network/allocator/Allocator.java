@@ -9,18 +9,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives networks their subnets, services their published ports and virtual addresses, and tasks
- * their addresses, which brings them from NEW to PENDING.
+ * The reconciler that allocates subnets to networks, published ports and virtual addresses to
+ * services, and addresses to tasks. A task moves from NEW to PENDING once it has its addresses.
  *
- * <p>A task that can not get what it needs stays NEW and says why; it gets its next chance when
- * something of what it lacks becomes free, first come, first served. A task holds its addresses
- * until it ends, a service its own until it is removed and its last task is gone.
+ * <p>A task whose addresses cannot be allocated stays NEW, with the reason in its status. Waiting
+ * tasks are retried in order of arrival when the missing resource becomes free. A task keeps its
+ * addresses until it terminates. A service keeps its ports and addresses until it is removed and
+ * its last task is gone.
+ *
+ * <p>The allocator runs on the leader's control loop. It keeps an in-memory index of all
+ * allocations, so that an allocation does not have to scan the store. In return, each new leader
+ * must rebuild the index from the stored objects.
  */
 public final class Allocator implements Reconciler {
   private final AllocatorOptions options;
   private @Nullable Session session;
 
-  /** An allocator that does not lead yet. */
+  /** Creates an allocator that is inactive until its manager becomes the leader. */
   public Allocator(AllocatorOptions options) {
     this.options = options;
   }
@@ -55,11 +60,12 @@ public final class Allocator implements Reconciler {
   }
 
   /**
-   * Compares what it remembers with what the store says: everything that is held must have a holder
-   * in the store, and the reverse. For tests and simulations, between turns, when nothing is left
-   * to do.
+   * Compares the allocator's in-memory allocations with those in the store. This method is for
+   * tests and simulations, which must call it between turns of the control loop, when no work is
+   * pending.
    *
-   * @return what differs, in words; empty if nothing does, or if it does not lead
+   * @return a description of each difference; empty if there is none, or if this manager is not the
+   *     leader
    */
   public List<String> differences(State state) {
     return session == null ? List.of() : AllocationCheck.differences(session.allocations, state);

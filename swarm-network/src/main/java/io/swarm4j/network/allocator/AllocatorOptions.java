@@ -7,17 +7,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What an {@link Allocator} has to know of its surroundings.
+ * The settings that adapt an {@link Allocator} to the data plane and the hosts of a swarm.
  *
- * @param addressForEveryTask whether the tasks of a service that is on no network get an address
- *     each on the ingress network, so that all of them can listen on the same port of the same
- *     machine
- * @param addressForEveryNode whether a node gets an address of its own on each network that its
- *     tasks use, and on the ingress network, as kernel data planes need it
- * @param foreignRoutes ranges that no network may overlap, such as the networks of the hosts; what
- *     nodes report of their hosts takes their place
- * @param coolDown how long an address that was freed is not reused
- * @param firstDynamicPort where in the dynamic range the choice of published ports begins
+ * @param addressForEveryTask whether each task of a service without networks gets an address on the
+ *     ingress network, so that all tasks can listen on the same port on one machine
+ * @param addressForEveryNode whether each node gets its own address on the ingress network and on
+ *     every network that its tasks use, as the kernel data plane requires
+ * @param foreignRoutes the ranges that no network may overlap, such as the networks of the hosts;
+ *     once nodes report the subnets of their hosts, the reported subnets are used instead
+ * @param coolDown how long a released address stays unused
+ * @param firstDynamicPort the port in the dynamic range at which the search for a free published
+ *     port starts
  */
 public record AllocatorOptions(
     boolean addressForEveryTask,
@@ -26,10 +26,19 @@ public record AllocatorOptions(
     Duration coolDown,
     int firstDynamicPort) {
 
-  /** As Docker does it, and two seconds for addresses to cool down. */
+  /**
+   * The default options, which allocate as Docker does and leave a released address unused for two
+   * seconds.
+   */
   public static final AllocatorOptions DEFAULT =
       new AllocatorOptions(false, false, List.of(), Duration.ofSeconds(2));
 
+  /**
+   * Validates the options and copies the list of routes.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if {@code coolDown} is negative, or {@code
+   *     firstDynamicPort} is not between 30000 and 32767
+   */
   public AllocatorOptions {
     foreignRoutes = List.copyOf(foreignRoutes);
     Check.of("AllocatorOptions")
@@ -43,7 +52,7 @@ public record AllocatorOptions(
         .orThrow();
   }
 
-  /** With published ports chosen from the beginning of the dynamic range. */
+  /** Creates options that assign published ports from the start of the dynamic range. */
   public AllocatorOptions(
       boolean addressForEveryTask,
       boolean addressForEveryNode,
@@ -57,31 +66,49 @@ public record AllocatorOptions(
         PortAllocator.DYNAMIC_FIRST);
   }
 
-  /** The same with published ports chosen from another port on. */
+  /**
+   * Returns a copy that starts the search for a free published port at the given port. The default
+   * is 30000.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if the port is not between 30000 and 32767
+   */
   public AllocatorOptions withFirstDynamicPort(int port) {
     return new AllocatorOptions(
         addressForEveryTask, addressForEveryNode, foreignRoutes, coolDown, port);
   }
 
-  /** The same with an address for every task that listens, or not. */
+  /**
+   * Returns a copy that sets whether tasks without networks get an address on the ingress network.
+   * The default is false.
+   */
   public AllocatorOptions withAddressForEveryTask(boolean every) {
     return new AllocatorOptions(
         every, addressForEveryNode, foreignRoutes, coolDown, firstDynamicPort);
   }
 
-  /** The same with an address for every node, or not. */
+  /**
+   * Returns a copy that sets whether each node gets its own address on the networks that it uses.
+   * The default is false.
+   */
   public AllocatorOptions withAddressForEveryNode(boolean every) {
     return new AllocatorOptions(
         addressForEveryTask, every, foreignRoutes, coolDown, firstDynamicPort);
   }
 
-  /** The same with other foreign routes. */
+  /**
+   * Returns a copy with the given ranges that no network may overlap. By default there are none.
+   */
   public AllocatorOptions withForeignRoutes(List<Subnet> routes) {
     return new AllocatorOptions(
         addressForEveryTask, addressForEveryNode, routes, coolDown, firstDynamicPort);
   }
 
-  /** The same with another time for addresses to cool down. */
+  /**
+   * Returns a copy with the given time for which a released address stays unused. The default is
+   * two seconds.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if the time is negative
+   */
   public AllocatorOptions withCoolDown(Duration length) {
     return new AllocatorOptions(
         addressForEveryTask, addressForEveryNode, foreignRoutes, length, firstDynamicPort);

@@ -36,8 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The in-memory state of an {@link Allocator} on the leader: the owners of subnets, addresses and
- * ports, and pending work.
+ * The in-memory state of an {@link Allocator} during one leadership: the owners of subnets,
+ * addresses and ports, and the queues of objects that still need an allocation.
+ *
+ * <p>{@link #absorb} records changes in the queues, and {@link #work} processes the queues in the
+ * order networks, services, waiting objects, new tasks and nodes. Both run on the leader's control
+ * loop. Work stops when the transaction is full and continues in the next turn, so a large batch
+ * takes several log entries instead of one unbounded entry.
  */
 final class AllocatorState {
   private static final Logger LOG = LoggerFactory.getLogger(Allocator.class);
@@ -57,12 +62,16 @@ final class AllocatorState {
   private boolean hostsChanged;
 
   /**
-   * The time of the turn. An address that cooled down between a failed allocation and the look at
-   * how long to wait would wake no waiter.
+   * The current time, which stays fixed during a turn of the control loop. With a running clock, an
+   * address could finish its cool-down between a failed allocation and the calculation of the retry
+   * delay, and no retry would be scheduled.
    */
   private Instant now;
 
-  /** Takes over what the store says; what is left to do stands in the queues afterwards. */
+  /**
+   * Rebuilds the allocations from the store, and queues the objects that may still need an
+   * allocation.
+   */
   AllocatorState(
       AllocatorOptions options, Control control, Transaction tx, Consumer<Transaction> work) {
     now = tx.now();
@@ -126,7 +135,10 @@ final class AllocatorState {
     return services;
   }
 
-  /** Takes note of a change, from any source. */
+  /**
+   * Updates the allocations and the work queues for a change in the store, whichever component made
+   * the change.
+   */
   void absorb(Change change, Transaction tx) {
     now = tx.now();
     StoreObject latest = change.latest();
@@ -154,7 +166,10 @@ final class AllocatorState {
     }
   }
 
-  /** What of a node subnets have to avoid. */
+  /**
+   * Returns the properties of a node that new subnets must not overlap: its host's subnets and its
+   * address. The result is only used to detect changes.
+   */
   private static List<?> hostOf(@Nullable Node node) {
     return node == null || node.description().hostSubnets().isEmpty()
         ? List.of()
@@ -167,7 +182,10 @@ final class AllocatorState {
     }
   }
 
-  /** A task that comes to a node, or ends there, may change what the node needs. */
+  /**
+   * Queues the task's node if the task has just been assigned to it or has terminated, because the
+   * node may then need addresses on other networks.
+   */
   private void markDirty(@Nullable Task before, @Nullable Task after) {
     boolean held = before != null && before.nodeId() != null && Holdings.isHolder(before);
     boolean holds = after != null && after.nodeId() != null && Holdings.isHolder(after);
@@ -243,9 +261,9 @@ final class AllocatorState {
   }
 
   /**
-   * Writes what follows from what was absorbed, as far as it fits.
+   * Performs the queued allocations until the queues are empty or the transaction is full.
    *
-   * @return whether all is done
+   * @return whether all queued work is done
    */
   boolean work(Transaction tx) {
     now = tx.now();
@@ -292,7 +310,8 @@ final class AllocatorState {
         return false;
       }
       NetworkId id = queue.next();
-      networks.open(tx, id); // what is short shows at those who use the network
+      // A failure is reported later, on the services and tasks that use the network.
+      networks.open(tx, id);
       queue.remove();
       if (id.equals(networks.ingress())) {
         tx.nodes().forEach(node -> markDirty(node.id()));
@@ -323,7 +342,10 @@ final class AllocatorState {
     return true;
   }
 
-  /** Ports that were admitted by number but are not given out yet. */
+  /**
+   * Returns the ports that queued services request by number. These ports must not be assigned
+   * dynamically to other services.
+   */
   private Set<PortKey> spokenPorts(Transaction tx) {
     Set<PortKey> spoken = new HashSet<>();
     for (ServiceId id : dirtyServices) {

@@ -23,9 +23,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The networks' subnets and identifiers, and the addresses in use on them. */
+/**
+ * Allocates the subnets and VXLAN identifiers of networks, and tracks the addresses in use on each
+ * network.
+ */
 final class NetworkBook {
-  /** Where IPv6 subnets come from if the cluster names no pool for them; a unique local range. */
+  /**
+   * The unique local range from which IPv6 subnets are allocated if the cluster has no IPv6 address
+   * pool.
+   */
   private static final Subnet DEFAULT_V6_POOL = Subnet.parse("fd53:7761:726d::/48");
 
   private static final int V6_PREFIX = 64;
@@ -36,15 +42,18 @@ final class NetworkBook {
   private final Waiters waiters;
   private @Nullable NetworkId ingress;
 
-  /** Networks whose freed addresses are looked at again when they have cooled down. */
+  /**
+   * The networks for which a retry is scheduled at the time when a released address finishes its
+   * cool-down.
+   */
   private final Set<NetworkId> cooling = new HashSet<>();
 
   private final BiConsumer<Duration, Runnable> later;
 
   /**
-   * No network.
+   * Creates an instance that knows no networks yet.
    *
-   * @param later does something after a time, and then gives those who wait another chance
+   * @param later runs an action after a delay, and then retries the waiting allocations
    */
   NetworkBook(
       SubnetAllocator subnets,
@@ -61,23 +70,23 @@ final class NetworkBook {
     return addresses;
   }
 
-  /** The network that carries published ports. */
+  /** Returns the id of the ingress network, or null if there is none. */
   @Nullable NetworkId ingress() {
     return ingress;
   }
 
-  /** Keeps new subnets clear of what the nodes report of their hosts. */
+  /** Reloads the host subnets that the nodes report, so that new networks do not overlap them. */
   void noteHosts(State state) {
     subnets.avoidHosts(state.nodes());
   }
 
-  /** Whether a host uses an address beside the swarm. */
+  /** Returns whether the address lies in a range that the hosts use outside the swarm. */
   boolean isForeign(Ip ip) {
     SubnetAllocator.Clash clash = subnets.clash(new Subnet(ip, ip.isV4() ? 32 : 128), null);
     return clash != null && clash.network() == null;
   }
 
-  /** Takes note of a network as it is stored. */
+  /** Records the subnets and the VXLAN identifier of a stored network as allocated. */
   void note(Network network) {
     if (network.spec().ingress()) {
       ingress = network.id();
@@ -98,7 +107,10 @@ final class NetworkBook {
     vnis.release(network.vni(), network.id());
   }
 
-  /** Sees to it that a network has the subnets it wants; tells why it can not have them. */
+  /**
+   * Allocates the subnets and the VXLAN identifier that a network still lacks. Returns the reason
+   * if the allocation fails, or null on success.
+   */
   @Nullable Shortage open(Transaction tx, NetworkId id) {
     Network network = tx.network(id);
     if (network == null) {
@@ -136,7 +148,10 @@ final class NetworkBook {
             .equals(List.of(NetworkLookup.USUAL_INGRESS));
   }
 
-  /** No user has chosen the subnet that a route of the host overlaps, so any other will do. */
+  /**
+   * Moves the ingress network to a free subnet of the cluster's pools, because a route of the host
+   * overlaps its default subnet. No user chose that subnet, so any other subnet will do.
+   */
   private @Nullable Shortage moveAside(Transaction tx, Network ingress) {
     List<IpPool> free = new ArrayList<>();
     Shortage shortage = addDefaults(tx, ingress, free);
@@ -160,7 +175,10 @@ final class NetworkBook {
         + "; create it anew with another subnet";
   }
 
-  /** Adds a subnet of the cluster's pools for each family that is wanted and has none. */
+  /**
+   * Adds a subnet from the cluster's address pools for each address family that the network needs
+   * and does not have yet. Returns the reason if no subnet is free, or null on success.
+   */
   private @Nullable Shortage addDefaults(State state, Network network, List<IpPool> pools) {
     ClusterSpec cluster = state.cluster().spec();
     List<Subnet> v4 = cluster.addressPools().stream().filter(p -> p.address().isV4()).toList();
@@ -215,14 +233,20 @@ final class NetworkBook {
     return new IpPool(pool.subnet(), pool.range(), AddressPool.gateway(pool), pool.reserved());
   }
 
-  /** Takes an address back from {@code holder}, if it is its, for the next who waits. */
+  /**
+   * Releases an address if {@code holder} owns it, and wakes the allocations that wait for an
+   * address on the network.
+   */
   void release(NetworkId network, Ip address, Id holder) {
     if (addresses.release(network, address, holder)) {
       waiters.freed(network);
     }
   }
 
-  /** What to tell those who found no address on a network. */
+  /**
+   * Returns the shortage to report when a network has no free address. If a released address is
+   * still cooling down, this method also schedules a retry.
+   */
   Shortage usedUp(State state, NetworkId id) {
     Duration wait = addresses.untilNext(id);
     if (wait != null && cooling.add(id)) {

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes' own addresses on networks. */
+/** Allocates the addresses that nodes themselves have on overlay networks. */
 final class NodeBook {
   private final NetworkBook networks;
 
@@ -24,7 +24,10 @@ final class NodeBook {
     this.networks = networks;
   }
 
-  /** Takes note of a node as it is stored; returns addresses that another holder has. */
+  /**
+   * Records the addresses of a stored node as allocated, and returns the addresses that have
+   * another owner or are invalid.
+   */
   List<Ip> restore(Node node) {
     List<Ip> refused = new ArrayList<>();
     for (Attachment attachment : node.attachments()) {
@@ -39,7 +42,10 @@ final class NodeBook {
     node.attachments().forEach(held -> networks.release(held.network(), held.address(), node.id()));
   }
 
-  /** Gives a node the addresses that it needs now, and takes back those it does not need. */
+  /**
+   * Allocates the addresses that a node currently needs, and releases those that it no longer
+   * needs. Returns the shortage if a network has no free address, or null on success.
+   */
   @Nullable Shortage allocate(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     if (node == null) {
@@ -56,7 +62,8 @@ final class NodeBook {
       }
     }
     attachments.removeIf(held -> tx.network(held.network()) == null);
-    attachments.forEach(held -> needed.remove(held.network())); // one of each family
+    // A node that is attached to a network already has one address of each family there.
+    attachments.forEach(held -> needed.remove(held.network()));
     for (NetworkId network : needed) {
       List<Ip> given = allocate(tx, network, id);
       if (given.isEmpty()) {
@@ -71,8 +78,9 @@ final class NodeBook {
   }
 
   /**
-   * Passes over an address that is a node's own, where a network overlaps a host: this node would
-   * take it for itself, and no longer reach that one.
+   * Allocates a node's addresses on one network, skipping any address that is also the host address
+   * of a node. That can happen if the network overlaps a host's subnet. This node would then treat
+   * the other node's address as local, and could no longer reach that node.
    */
   private List<Ip> allocate(Transaction tx, NetworkId network, NodeId id) {
     List<Ip> passed = new ArrayList<>();
@@ -90,7 +98,10 @@ final class NodeBook {
     return tx.nodes().stream().anyMatch(node -> node.status().address().equals(text));
   }
 
-  /** The networks of its tasks, and ingress, as far as they have subnets. */
+  /**
+   * Returns the networks on which a node needs an address: the networks of its tasks and the
+   * ingress network, provided that they have a subnet.
+   */
   private Set<NetworkId> needed(Transaction tx, NodeId node) {
     Set<NetworkId> needed = new TreeSet<>();
     for (Task task : tx.tasksOn(node)) {

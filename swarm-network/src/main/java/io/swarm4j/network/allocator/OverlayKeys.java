@@ -19,15 +19,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the keys of encrypted overlays, and a new one every quarter of an hour. Three are kept: the
- * last but one encrypts, so that all nodes know a key before the first uses it, and all of them
- * decrypt.
+ * The reconciler that creates the keys for encrypted overlay networks, and rotates them every 15
+ * minutes while such a network exists.
+ *
+ * <p>The three newest keys are kept, and all of them are used for decryption. The second newest is
+ * used for encryption, so that every node knows a key before any node encrypts with it.
  */
 public final class OverlayKeys implements Reconciler {
   /**
-   * How long a key is the newest, and how long it encrypts after that. IPsec numbers the packets
-   * from one node to another under one key by 32 bits, and sends no more when these are used up:
-   * that would take 4.7 million packets a second.
+   * The interval between key rotations. A key is the newest for one interval, and is used for
+   * encryption during the next.
+   *
+   * <p>IPsec numbers the packets from one node to another with a 32-bit counter per key, and stops
+   * sending when the counter overflows. An overflow within one interval would take 4.7 million
+   * packets per second.
    */
   static final Duration PERIOD = Duration.ofMinutes(15);
 
@@ -39,15 +44,19 @@ public final class OverlayKeys implements Reconciler {
   private @Nullable Timer next;
 
   /**
-   * Makes none yet.
+   * Creates the reconciler, which generates no key until its manager leads and a network is
+   * encrypted.
    *
-   * @param secure where keys come from
+   * @param secure the source of the key material, which must be cryptographically secure
    */
   public OverlayKeys(Chance secure) {
     this.secure = secure;
   }
 
-  /** The key that encrypts; null if there is none. */
+  /**
+   * Returns the key to encrypt with, which is the second newest or the only key, or null if the
+   * list is empty.
+   */
   public static @Nullable OverlayKey encrypting(List<OverlayKey> keys) {
     return keys.isEmpty() ? null : keys.get(Math.max(0, keys.size() - 2));
   }

@@ -28,7 +28,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What services hold: published ports, virtual addresses, fixed addresses for their tasks. */
+/**
+ * Allocates the published ports and virtual addresses of services, and reserves the fixed addresses
+ * of their tasks.
+ */
 final class ServiceBook {
   private final PortAllocator ports;
   private final Map<ServiceId, List<VirtualIp>> virtualIps = new HashMap<>();
@@ -37,7 +40,7 @@ final class ServiceBook {
   private final NetworkBook networks;
   private final Waiters waiters;
 
-  /** Whether the data plane keeps scopes apart, as that of the kernel does. */
+  /** Whether the data plane isolates scopes from each other, as the kernel data plane does. */
   private final boolean isolates;
 
   ServiceBook(NetworkBook networks, Waiters waiters, AllocatorOptions options) {
@@ -51,12 +54,18 @@ final class ServiceBook {
     return ports;
   }
 
-  /** What the service's current spec lacks; null if it has all. */
+  /**
+   * Returns the shortage that blocks the allocation of the service's current spec, or null if there
+   * is none.
+   */
   @Nullable Shortage shortage(ServiceId id) {
     return shortages.isEmpty() ? null : shortages.get(id);
   }
 
-  /** Whether the service has anything that would have to be released. */
+  /**
+   * Returns whether the service has ports, addresses, reservations or a recorded shortage that must
+   * be released.
+   */
   boolean holdsAnything(ServiceId id) {
     return virtualIps.containsKey(id)
         || reservations.containsKey(id)
@@ -64,7 +73,10 @@ final class ServiceBook {
         || !ports.portsOf(id).isEmpty();
   }
 
-  /** Takes over what the store says that a service has; all tasks must have been noted before. */
+  /**
+   * Records the ports and addresses of a stored service as allocated, and returns a description of
+   * each conflict. All tasks must have been restored before this call.
+   */
   List<String> restore(State state, Service service) {
     List<String> defects = new ArrayList<>();
     for (PortSpec refused : ports.restore(service.id(), service.endpoint().ports())) {
@@ -91,7 +103,10 @@ final class ServiceBook {
     return defects;
   }
 
-  /** Gives a service what its spec wants, or leaves all as it is and tells what is short. */
+  /**
+   * Allocates the ports and addresses that a service's spec requires. Returns null on success.
+   * Otherwise allocates nothing and returns the shortage.
+   */
   @Nullable Shortage allocate(Transaction tx, ServiceId id, Set<PortKey> spoken) {
     Service service = tx.service(id);
     if (service == null || service.isRemoved()) {
@@ -106,7 +121,10 @@ final class ServiceBook {
     return shortage;
   }
 
-  /** A port that the swarm chooses is none on which a node listens. */
+  /**
+   * Returns {@code spoken} plus the ports on which nodes themselves listen, so that none of these
+   * is assigned dynamically.
+   */
   private static Set<PortKey> withPortsOfNodes(State state, ServiceSpec spec, Set<PortKey> spoken) {
     if (spec.endpoint().ports().stream().noneMatch(port -> port.published() == 0)) {
       return spoken;
@@ -121,7 +139,8 @@ final class ServiceBook {
   }
 
   private @Nullable Shortage tryAllocate(Transaction tx, Service service, Set<PortKey> spoken) {
-    ServiceSpec spec = service.stable().spec(); // a held release changes no port or address
+    // A release that waits for promotion changes no ports or addresses, so use the stable spec.
+    ServiceSpec spec = service.stable().spec();
     State scope = tx.in(service.scope());
     Wishes wishes = Wishes.ofService(scope, spec, networks.ingress());
     if (isolates && Wishes.isRouted(scope, spec)) {
@@ -175,7 +194,10 @@ final class ServiceBook {
     return null;
   }
 
-  /** Others may wait for ports that the service no longer wants. */
+  /**
+   * Releases the ports that a service no longer requests, even though its new ports could not be
+   * allocated. Other services may be waiting for the old ports.
+   */
   private void shed(Transaction tx, Service service) {
     if (ports.shed(service.id(), service.stable().spec().endpoint().ports())) {
       waiters.freed(Shortage.Scarce.PORTS);
@@ -244,7 +266,7 @@ final class ServiceBook {
         + " are in use; publish the port under a number outside of that range";
   }
 
-  /** Takes back all that a service has. */
+  /** Releases all ports, virtual addresses and reserved addresses of a service. */
   void release(ServiceId id) {
     if (ports.release(id)) {
       waiters.freed(Shortage.Scarce.PORTS);

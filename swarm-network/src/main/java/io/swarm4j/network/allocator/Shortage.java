@@ -5,21 +5,24 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceId;
 
 /**
- * Something that a service or task could not be given.
+ * Describes a resource that could not be allocated to a service, task or node.
  *
- * @param key what has to change before another attempt makes sense: a network, a service, or a
- *     {@link Scarce} thing
- * @param reason what users are told
- * @param usedUp whether no other waiter for the same key can be served either
+ * @param key what must change before a retry can succeed: the id of a network or service, or a
+ *     {@link Scarce} constant
+ * @param reason the reason that is shown to users
+ * @param usedUp whether the resource is exhausted, so that all other waiters for the same key would
+ *     fail too
  */
 record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
 
-  /** What is short where a network has no address left. */
+  /** The resource name in the reason of a task that waits for an address. */
   static final String ADDRESS = "address";
 
-  /** Things that are scarce in the swarm as a whole. */
+  /**
+   * The kinds of resources that are shared by the whole swarm, not tied to one network or service.
+   */
   enum Scarce {
-    /** Networks themselves, and subnets for them. */
+    /** Networks and their subnets. */
     NETWORKS,
     /** Published ports. */
     PORTS
@@ -41,7 +44,10 @@ record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
     return new Shortage(network, new Reason.Allocation(ADDRESS, detail), false);
   }
 
-  /** For a task that waits because its service waits. */
+  /**
+   * Returns the shortage to report for a task that cannot be allocated because its service has this
+   * shortage.
+   */
   Shortage of(ServiceId service) {
     return new Shortage(service, reason, true);
   }

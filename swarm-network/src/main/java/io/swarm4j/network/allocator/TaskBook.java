@@ -27,19 +27,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What tasks hold: one address per network and family, from NEW until they end. */
+/**
+ * Allocates the addresses of tasks. A task gets one address per network and address family when it
+ * leaves the state NEW, and keeps these addresses until it terminates.
+ */
 final class TaskBook {
-  private static final String DONE = "pending task scheduling"; // Docker's words
+  private static final String DONE = "pending task scheduling"; // This is Docker's status text.
 
   private final NetworkBook networks;
   private final ServiceBook services;
   private final AllocatorOptions options;
   private final Ids ids;
 
-  /** Tasks that got addresses in the last turn. */
+  /** The tasks that were given addresses in the previous turn of the control loop. */
   private final List<Task> latest = new ArrayList<>();
 
-  /** What was found out for the last task; most often the next one is of the same service. */
+  /**
+   * The service whose network requests are cached in {@code lastWishes}. Consecutive tasks usually
+   * belong to the same service.
+   */
   private @Nullable ServiceId lastService;
 
   private long lastVersion;
@@ -59,20 +65,28 @@ final class TaskBook {
     this.pending = TaskStatus.of(TaskState.PENDING, tx.now(), DONE);
   }
 
-  /** A new turn: nothing of the last one is taken for granted. */
+  /**
+   * Prepares a new turn of the control loop. Clears the cached network requests, and releases the
+   * addresses of tasks that were allocated in the previous turn and have already terminated.
+   */
   void startTurn(Transaction tx) {
     lastService = null;
     pending = TaskStatus.of(TaskState.PENDING, tx.now(), DONE);
     for (Task task : latest) {
       Task now = tx.task(task.id());
       if (now == null || !Holdings.isHolder(now)) {
-        release(task); // it came and went within one turn, so that no change tells of it
+        // The task was allocated and terminated within one turn, so no change reports its
+        // addresses.
+        release(task);
       }
     }
     latest.clear();
   }
 
-  /** Takes over what the store says that a task has; tells addresses that others have, too. */
+  /**
+   * Records the addresses of a stored task as allocated, and returns the addresses that have
+   * another owner or are invalid.
+   */
   List<Ip> restore(Task task) {
     List<Ip> refused = new ArrayList<>();
     for (Attachment held : task.attachments()) {
@@ -83,14 +97,17 @@ final class TaskBook {
     return refused;
   }
 
-  /** Takes back what a task has; does nothing if that was done before. */
+  /** Releases the addresses of a task. Does nothing if they were already released. */
   void release(Task task) {
     for (Attachment held : task.attachments()) {
       networks.release(held.network(), held.address(), task.id());
     }
   }
 
-  /** Brings a new task to PENDING, or tells what is short. */
+  /**
+   * Allocates the addresses of a NEW task and moves it to PENDING. If a resource is missing, writes
+   * the reason into the task's status and returns the shortage. Otherwise returns null.
+   */
   @Nullable Shortage allocate(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     if (task == null || task.state() != TaskState.NEW || !task.isDesiredAlive()) {
@@ -99,7 +116,7 @@ final class TaskBook {
     Service service = tx.service(task.serviceId());
     ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
     if (service == null || spec == null) {
-      return null; // about to be deleted
+      return null; // The task is about to be deleted.
     }
     Shortage shortage = tryAllocate(tx, task, service, spec);
     if (shortage != null && !shortage.reason().equals(task.status().reason())) {
@@ -136,7 +153,10 @@ final class TaskBook {
     return null;
   }
 
-  /** Whatever else the task waits for, such as its turn in the slot, it still does. */
+  /**
+   * Returns the PENDING status for a task. A reason for waiting that is unrelated to allocation,
+   * such as an earlier task in the same slot, is preserved.
+   */
   private TaskStatus pending(Task task) {
     Reason reason = task.status().reason();
     return reason instanceof Reason.InProgress || reason instanceof Reason.Allocation
@@ -165,7 +185,11 @@ final class TaskBook {
     return lastWishes;
   }
 
-  /** Adds what routers and the tasks of scopes need in the kernel's data plane. */
+  /**
+   * Adds the networks that the kernel data plane needs to isolate scopes. A task of a named scope
+   * may need the scope's default network. Routers, and the tasks that routers can reach, need the
+   * ingress network.
+   */
   private Wishes isolated(Transaction scope, Service service, ServiceSpec spec, Wishes asked) {
     NetworkId ingress = networks.ingress();
     Wishes wishes =
@@ -202,7 +226,10 @@ final class TaskBook {
     return null;
   }
 
-  /** Who has a fixed address, and what frees it. */
+  /**
+   * Returns a message that names the current owner of a fixed address and explains how the address
+   * becomes free.
+   */
   private String held(State state, NetworkId network, Ip address) {
     Id holder = networks.addresses().holder(network, address);
     Task task = holder instanceof TaskId id ? state.task(id) : null;

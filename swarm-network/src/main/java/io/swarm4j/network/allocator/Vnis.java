@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * VXLAN network identifiers, one per network; one that was freed is used again only after all
- * others were.
+ * Allocates one VXLAN network identifier (VNI) to each network. A released identifier is reused
+ * only after all others have been used.
  */
 final class Vnis {
-  private static final int FIRST = 4096; // as in Docker
+  private static final int FIRST = 4096; // Docker starts at the same number.
   private static final int LAST = (1 << 24) - 1;
 
   private final Map<Integer, NetworkId> holders = new HashMap<>();

@@ -11,13 +11,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Services and tasks that wait for something scarce, in the order in which they came. */
+/**
+ * The queues of services, tasks and nodes that wait for a resource. There is one queue per
+ * resource, in order of arrival.
+ */
 final class Waiters {
   private final Map<Object, LinkedHashSet<Id>> queues = new HashMap<>();
   private final Map<Id, Object> keys = new HashMap<>();
   private final LinkedHashSet<Object> freed = new LinkedHashSet<>();
 
-  /** Puts {@code id} at the end of the queue for what it lacks, if it does not stand there yet. */
+  /**
+   * Appends {@code id} to the queue for the resource that it lacks, unless it is already in that
+   * queue. Removes {@code id} from any other queue.
+   */
   void add(Id id, Shortage shortage) {
     Object former = keys.put(id, shortage.key());
     if (former != null && !former.equals(shortage.key())) {
@@ -45,7 +51,10 @@ final class Waiters {
     return keys.containsKey(id);
   }
 
-  /** Some of {@code key} has become free: those who wait for it get another chance. */
+  /**
+   * Notes that some of the resource {@code key} has become free, so that the next {@link #retry}
+   * processes its queue.
+   */
   void freed(Object key) {
     if (queues.containsKey(key)) {
       freed.add(key);
@@ -53,11 +62,11 @@ final class Waiters {
   }
 
   /**
-   * Gives those another chance who wait for something of which some has become free.
+   * Retries the allocations that wait for a resource of which some has become free.
    *
-   * @param full whether the turn is over
-   * @param attempt tries again; tells what is still short, null if nothing is
-   * @return whether all had their chance
+   * @param full returns true when the transaction is full and the retries must stop
+   * @param attempt retries one allocation, and returns the remaining shortage, or null on success
+   * @return whether all due retries were made
    */
   boolean retry(BooleanSupplier full, Function<Id, @Nullable Shortage> attempt) {
     while (!freed.isEmpty()) {

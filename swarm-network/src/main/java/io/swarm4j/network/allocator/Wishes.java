@@ -12,43 +12,50 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks on which a service or its tasks want addresses.
+ * The networks on which a service or its tasks need addresses.
  *
- * @param networks without duplicates, the ingress network last
- * @param shortage set if one of them does not exist
+ * @param networks the networks, without duplicates and with the ingress network last
+ * @param shortage the reason why the networks cannot be used, such as a network that does not
+ *     exist; null if there is none
  */
 record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   static final Wishes NONE = new Wishes(List.of(), null);
 
-  /** One network, with the aliases and the fixed address asked for on it. */
+  /**
+   * A request for an address on one network, with the aliases and the optional fixed address from
+   * the spec.
+   */
   record Wish(NetworkId network, List<String> aliases, @Nullable Ip address) {}
 
-  /** The networks of a service's virtual addresses. */
+  /** Returns the networks on which a service needs virtual addresses. */
   static Wishes ofService(State state, ServiceSpec spec, @Nullable NetworkId ingress) {
     boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
     return of(state, spec, published ? ingress : null);
   }
 
-  /** The networks of a task's addresses. */
+  /** Returns the networks on which a task needs addresses. */
   static Wishes ofTask(
       State state, ServiceSpec spec, @Nullable NetworkId ingress, boolean everyTask) {
     boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
-    boolean needsAddress = everyTask || !spec.endpoint().ports().isEmpty(); // in host mode, too
+    // Ports in host mode count, too.
+    boolean needsAddress = everyTask || !spec.endpoint().ports().isEmpty();
     boolean alone = needsAddress && ingress != null && spec.task().networks().isEmpty();
     return of(state, spec, published || alone ? ingress : null);
   }
 
   /**
-   * Whether routers reach the tasks of a scope's service, which takes an address on the ingress
-   * network: they do unless these have no way out.
+   * Returns whether the service belongs to a named scope and must be reachable by routers, which
+   * requires addresses on the ingress network. This is the case if its tasks have a non-internal
+   * network, or will join the scope's default network.
    */
   static boolean isRouted(State scope, ServiceSpec spec) {
     return !scope.confinedTo().isEmpty() && (lacksWayOut(scope, spec) || hasWayOut(scope, spec));
   }
 
   /**
-   * Whether the tasks of a scope's service need the scope's default network. They cannot share the
-   * engine's bridge with other scopes, or leave by the ingress network.
+   * Returns whether the tasks of a service in a named scope must join the scope's default network
+   * to get outbound connectivity. They cannot share the engine's bridge with other scopes, and
+   * cannot send through the ingress network.
    */
   static boolean lacksWayOut(State scope, ServiceSpec spec) {
     if (scope.confinedTo().isEmpty() || isOnNode(scope, spec) || hasWayOut(scope, spec)) {
@@ -63,7 +70,7 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
         .anyMatch(network -> network != null && !network.spec().internal());
   }
 
-  /** Whether a spec names a network of the node, such as {@code host}. */
+  /** Returns whether the spec refers to a built-in, node-local network such as {@code host}. */
   static boolean isOnNode(State scope, ServiceSpec spec) {
     return spec.task().networks().stream()
         .map(wish -> NetworkLookup.find(scope, wish.network()))
@@ -71,9 +78,10 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /**
-   * The same with a further network before the ingress network, or with that itself.
+   * Returns a copy that also contains the network {@code further}, keeping the ingress network
+   * last.
    *
-   * @param further null for none
+   * @param further the network to add, which may be the ingress network itself; null to add nothing
    */
   Wishes and(@Nullable NetworkId further, @Nullable NetworkId ingress) {
     if (shortage != null || further == null || contains(networks, further)) {

@@ -1,6 +1,8 @@
 /**
- * The leader's allocator: gives networks their subnets, services their ports and virtual addresses,
- * tasks their addresses.
+ * The leader's allocator, which assigns subnets to networks, published ports and virtual addresses
+ * to services, and addresses to tasks.
+ *
+ * <p>Start reading at {@link io.swarm4j.network.allocator.Allocator}.
  */
 @Internal
 @NullMarked

@@ -24,14 +24,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who gets which addresses of the machine's loopback network, or of what takes its place: overlays
- * the lower half of the swarm's block, the ingress network the third quarter, nodes the last.
+ * Divides the /16 block of local addresses that a swarm uses in the user-space data plane. Overlay
+ * networks get the lower half of the block, the ingress network gets the third quarter, and nodes
+ * get the last quarter.
  *
- * <p>All nodes of a machine share its loopback network, whatever process they live in: the process
- * that runs a task binds the task's own address, and so does the balancer.
+ * <p>The block is usually part of the loopback network. All nodes on a machine share that network,
+ * even if they run in different processes, so each task and the balancer can bind their addresses
+ * directly.
  */
 public final class AddressPlan implements AutoCloseable {
-  /** Node addresses per value of the third octet. */
+  /** The number of node addresses for each value of the third octet. */
   private static final int NODES_PER_OCTET = 254;
 
   private static final int PREFIX = 16;
@@ -39,7 +41,10 @@ public final class AddressPlan implements AutoCloseable {
   private static final int FIRST_NODE_OCTET = 192;
   private static final int OVERLAYS_PREFIX = 17;
 
-  /** For swarms without a network of their own: addresses that nothing listens on. */
+  /**
+   * The range of node addresses for swarms without a data plane. Nothing listens on these
+   * addresses.
+   */
   private static final Subnet UNUSED = Subnet.parse("10.254.0.0/16");
 
   private final @Nullable Subnet block;
@@ -53,12 +58,12 @@ public final class AddressPlan implements AutoCloseable {
     this.ports = ports;
   }
 
-  /** Nothing listens anywhere. */
+  /** Returns a plan without an address block, for a swarm that opens no ports. */
   public static AddressPlan none() {
     return new AddressPlan(null, null, null);
   }
 
-  /** A block that the operator has set aside for the swarm. */
+  /** Returns a plan for an address block that the operator has reserved for the swarm. */
   public static AddressPlan of(Subnet block) {
     return new AddressPlan(block, null, null);
   }
@@ -67,21 +72,24 @@ public final class AddressPlan implements AutoCloseable {
     return new AddressPlan(lease.subnet(), lease, null);
   }
 
-  /** A block of its own for a new swarm. */
+  /** Leases a free loopback block for a new swarm, starting the search at a random block. */
   static AddressPlan lease(Time time) {
     int blocks = LoopbackLease.LAST_BLOCK - LoopbackLease.FIRST_BLOCK + 1;
     return of(LoopbackLease.acquire(LoopbackLease.FIRST_BLOCK + time.newChance().nextInt(blocks)));
   }
 
-  /** The block that an address lies in, or the next one that is free. */
+  /**
+   * Leases the loopback block that contains the address, or the next free block if that block is in
+   * use.
+   */
   static AddressPlan leaseNear(Ip address) {
     return of(LoopbackLease.acquire((int) (address.lo() >>> PREFIX) & 0xff));
   }
 
   /**
-   * Moves a swarm into this block, unless it is here.
+   * Moves all addresses of a swarm into this plan's block, unless they are already in it.
    *
-   * @param ingress where its ingress network is
+   * @param ingress the current subnet of the swarm's ingress network
    */
   void settle(Transaction tx, Subnet ingress) {
     if (block != null && !block.covers(ingress)) {
@@ -90,10 +98,11 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * A block of its own for a new swarm, the block that its addresses lie in for one that was here
-   * before.
+   * Leases a loopback block for a swarm. A new swarm gets any free block, and a restarted swarm
+   * gets the block that contains its addresses.
    *
-   * @throws ConflictException if another swarm holds that block
+   * @param ingress the ingress network of a restarted swarm; null for a new swarm
+   * @throws ConflictException if another swarm is using the block of the restarted swarm
    */
   public static AddressPlan lease(String swarm, Time time, @Nullable Network ingress) {
     if (ingress == null) {
@@ -114,10 +123,11 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * For a machine whose only loopback address is 127.0.0.1: the addresses of tasks and services
-   * exist within the swarm alone, and all nodes have that one.
+   * Returns a plan for a machine whose only loopback address is 127.0.0.1. All nodes share that
+   * address. The addresses of tasks and services exist only within the swarm, and their ports are
+   * mapped to ports of the machine.
    *
-   * @param ingress the network of a previous incarnation of the swarm; null for a new one
+   * @param ingress the ingress network of a restarted swarm; null for a new swarm
    */
   public static AddressPlan sharingOne(@Nullable Network ingress) {
     Subnet block =
@@ -127,20 +137,24 @@ public final class AddressPlan implements AutoCloseable {
     return new AddressPlan(block, null, new PortMap());
   }
 
-  /** Where ports are if all share one address; null if each has its own. */
+  /**
+   * Returns the port mappings if the whole swarm shares one address, or null if nodes, services and
+   * tasks have their own addresses.
+   */
   public @Nullable PortMap ports() {
     return ports;
   }
 
-  /** Whether anybody listens. */
+  /** Returns whether this plan has an address block. It is false for {@link #none()}. */
   public boolean isLeased() {
     return block != null;
   }
 
   /**
-   * Makes cluster and ingress network, unless a previous incarnation of the swarm did.
+   * Creates the cluster object and the ingress network unless they already exist, and returns the
+   * stored cluster.
    *
-   * @param wanted what a new swarm begins with
+   * @param wanted the initial cluster object for a new swarm
    */
   public Cluster bootstrap(Transaction tx, Ids ids, Cluster wanted) {
     if (tx.cluster().id().equals(new ClusterId(0, 0))) {
@@ -172,24 +186,33 @@ public final class AddressPlan implements AutoCloseable {
     return wanted;
   }
 
-  /** The addresses that networks can have; none if they are not carried by this machine alone. */
+  /**
+   * Returns the range from which overlay networks get their subnets, or an empty list if this plan
+   * has no address block.
+   */
   public List<Subnet> overlays() {
     return block == null ? List.of() : List.of(new Subnet(block.first(), OVERLAYS_PREFIX));
   }
 
-  /** The same as a swarm's state tells it, of nodes that are processes of one machine. */
+  /**
+   * Returns the cluster's address pools that lie in the loopback network. These are the overlay
+   * ranges of a swarm whose nodes are processes on one machine.
+   */
   public static List<Subnet> overlays(State state) {
     return state.cluster().spec().addressPools().stream()
         .filter(pool -> isLoopback(pool.address()))
         .toList();
   }
 
-  /** Whether an address is one of this machine, so that what is sent there does not leave it. */
+  /**
+   * Returns whether the address is local to this machine, that is, a loopback address or part of
+   * this plan's block.
+   */
   public boolean holds(Ip address) {
     return isLoopback(address) || (block != null && block.contains(address));
   }
 
-  /** Whether an address is one of the loopback network, which no packet leaves. */
+  /** Returns whether the address belongs to the loopback network. */
   public static boolean isLoopback(Ip address) {
     return address.toInetAddress().isLoopbackAddress();
   }
@@ -200,7 +223,7 @@ public final class AddressPlan implements AutoCloseable {
         : new Subnet(block.first().plus(128 << 8), 18);
   }
 
-  /** The address of the {@code number}th node of a swarm, from 1. */
+  /** Returns the address of the node with the given number, counting from 1. */
   public String nodeAddress(int number) {
     if (ports != null) {
       return ports.machine().getHostAddress();
@@ -214,9 +237,10 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * A free address for one more node of a swarm whose ingress network lies in the loopback network.
+   * Returns an unused node address for a swarm whose ingress network lies in the loopback network.
    *
-   * @return empty if it lies elsewhere, or all are taken
+   * @return the address, or an empty string if the ingress network lies elsewhere or all node
+   *     addresses are in use
    */
   public static String freeNodeAddress(State state) {
     Network ingress = NetworkLookup.ingress(state);
@@ -236,7 +260,8 @@ public final class AddressPlan implements AutoCloseable {
       }
     }
     int most = (LAST_OCTET - FIRST_NODE_OCTET + 1) * NODES_PER_OCTET;
-    // One of these is free, and it is the first unless nodes were removed.
+    // One of the first taken.size() + 1 addresses must be free. The search starts at the highest,
+    // which is free unless nodes were removed.
     for (int number = Math.min(most, taken.size() + 1); number >= 1; number--) {
       String address = nodeAddress(block, number).toString();
       if (!taken.contains(address)) {

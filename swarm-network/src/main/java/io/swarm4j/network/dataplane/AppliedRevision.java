@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** How far a data plane has come, and who waits for it to come further. Thread-safe. */
+/**
+ * Tracks the latest revision that a data plane has applied, and lets callers wait for a revision.
+ * This class is thread-safe.
+ */
 public final class AppliedRevision {
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::revision));
@@ -14,12 +17,12 @@ public final class AppliedRevision {
 
   private record Waiter(long revision, CompletableFuture<Void> done) {}
 
-  /** The revision in force; 0 before the first. */
+  /** Returns the latest applied revision, or 0 if none has been applied yet. */
   public synchronized long revision() {
     return revision;
   }
 
-  /** Completes once {@code wanted} or a later revision is in force. */
+  /** Returns a stage that completes once {@code wanted} or a later revision has been applied. */
   public CompletionStage<Void> whenReached(long wanted) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     synchronized (this) {
@@ -32,7 +35,10 @@ public final class AppliedRevision {
     return done;
   }
 
-  /** A revision is in force; one lower than before changes nothing. */
+  /**
+   * Records that a revision has been applied, and completes the stages that wait for it. A revision
+   * lower than the current one has no effect.
+   */
   public void reached(long reached) {
     Waiter next = poll(reached);
     while (next != null) {

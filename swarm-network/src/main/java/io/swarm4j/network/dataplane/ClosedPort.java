@@ -3,18 +3,19 @@ package io.swarm4j.network.dataplane;
 import java.net.InetSocketAddress;
 
 /**
- * A published port that is not open where it shall be.
+ * A port of a service that the data plane could not open.
  *
- * @param service name of the service
- * @param node host name of the node whose address it is; empty if it is none's
- * @param address where it shall be open
- * @param cause what the operating system said
+ * @param service the name of the service
+ * @param node the host name of the node that has the address; empty if the address does not
+ *     identify one node
+ * @param address the address at which the port should be open
+ * @param cause the reason for the failure, usually the operating system's error message
  * @param scope the scope of the service; empty for the default scope
  */
 public record ClosedPort(
     String service, String node, InetSocketAddress address, String cause, String scope) {
 
-  /** Of a service of the default scope. */
+  /** Creates an instance for a service of the default scope. */
   public ClosedPort(String service, String node, InetSocketAddress address, String cause) {
     this(service, node, address, cause, "");
   }

@@ -1,21 +1,22 @@
 package io.swarm4j.network.dataplane;
 
 /**
- * Something that a data plane shall have and has not, or the reverse.
+ * One difference between the desired and the actual state of a data plane.
  *
- * @param place where, such as {@code nftables table swarm4j in the host} or {@code device s4jx4097}
- * @param intended what shall be there; empty if nothing
- * @param actual what is there; empty if nothing
- * @param remedy what the operator has to do; empty if a repair is enough, or it goes without saying
+ * @param place the object that differs, such as {@code device s4jx4097}
+ * @param intended the desired state; empty if the object should not exist
+ * @param actual the actual state; empty if the object does not exist
+ * @param remedy what the operator must do; empty if an automatic repair is enough or the remedy is
+ *     obvious
  */
 public record Difference(String place, String intended, String actual, String remedy) {
 
-  /** Without a remedy. */
+  /** Creates a difference without a remedy. */
   public Difference(String place, String intended, String actual) {
     this(place, intended, actual, "");
   }
 
-  /** One line for people. */
+  /** Returns a one-line description for users. */
   @Override
   public String toString() {
     if (!remedy.isEmpty()) {
