@@ -42,8 +42,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the balancer of a swarm shall do: where it listens for which service, and whom it gives
- * connections to.
+ * Computes the configuration of the user-space balancer from one state of the swarm: the addresses
+ * on which the balancer listens for each service, and the tasks to which it forwards connections.
+ *
+ * <p>A plan holds the resulting frontends and the ports that cannot be opened on this machine.
+ * {@link UserSpacePlane} builds and uses it on the data plane's loop, and it is not thread-safe.
+ * Each relevant change builds a complete new plan, which is simpler than an incremental update but
+ * takes time proportional to the number of frontends.
  */
 public final class FrontendPlan {
   private static final String LOCALHOST = "127.0.0.1";
@@ -55,10 +60,16 @@ public final class FrontendPlan {
   private final @Nullable PortMap ports;
   private final List<Frontend> frontends = new ArrayList<>();
 
-  /** Ports that one node has already, on the address that others share with it. */
+  /**
+   * The host-mode ports that cannot be opened because another node with the same address already
+   * uses them.
+   */
   private final List<ServiceFrontend> taken = new ArrayList<>();
 
-  /** Ports whose datagrams would have to go to other machines. */
+  /**
+   * The published UDP ports whose tasks all run on other machines, to which the user-space data
+   * plane cannot forward datagrams.
+   */
   private final Set<ServiceFrontend> unreached = new LinkedHashSet<>();
 
   private FrontendPlan(View view, EndpointTable endpoints, MachineAddresses machine) {
@@ -69,16 +80,19 @@ public final class FrontendPlan {
     this.localhost = machine.localhost() && ports == null;
   }
 
-  /** Where a node's published ports are open; empty if it is down, because nothing answers then. */
+  /**
+   * Returns the address at which a node's published ports are opened, or an empty string if the
+   * node is down.
+   */
   static String address(Node node) {
     return node.status().state() == NodeState.DOWN ? "" : node.status().address();
   }
 
   /**
-   * The plan for a state.
+   * Computes the plan for a state.
    *
-   * @param machine where it lets the swarm listen
-   * @param halted nodes whose published ports are left out
+   * @param machine the addresses on which this machine lets the swarm listen
+   * @param halted the nodes whose published ports must stay closed
    */
   static FrontendPlan of(
       View view, EndpointTable endpoints, MachineAddresses machine, Set<NodeId> halted) {
@@ -87,7 +101,7 @@ public final class FrontendPlan {
     return plan;
   }
 
-  /** All frontends, in the order of the services' ids. */
+  /** Returns all frontends, ordered by service id. */
   List<Frontend> frontends() {
     return frontends;
   }
@@ -142,14 +156,19 @@ public final class FrontendPlan {
         .orElse(null);
   }
 
-  /** Where other machines find a published port. */
+  /**
+   * Returns the socket addresses at which other machines reach a published port on this machine.
+   */
   private List<InetSocketAddress> outside(ServiceFrontend place) {
     return machine.neighbours().outside().stream()
         .map(address -> new InetSocketAddress(address.toInetAddress(), place.port()))
         .toList();
   }
 
-  /** Another machine's address is not one to listen on, unless each machine has that one. */
+  /**
+   * Returns whether this machine can listen on the node's address. That is the case if the node
+   * runs on this machine, or if its address is local on every machine.
+   */
   private boolean isAddressHere(Node node) {
     return !machine.neighbours().elsewhere().test(node)
         || machine.held().test(Ip.parse(address(node)));
@@ -163,7 +182,8 @@ public final class FrontendPlan {
   private boolean isCarried(ServiceFrontend place) {
     return switch (place.kind()) {
       case ADDRESS -> false;
-      // a client of datagrams has no way to learn which port stands for the one that it knows
+      // UDP does not work with mapped ports, because a UDP client cannot find out which port of the
+      // machine replaces the port that it knows.
       case VIRTUAL ->
           place.protocol() == PortSpec.Protocol.TCP
               || (ports == null && place.protocol() == PortSpec.Protocol.UDP);
@@ -171,7 +191,10 @@ public final class FrontendPlan {
     };
   }
 
-  /** How a service wants its connections treated. */
+  /**
+   * Returns the balancing settings from the service's labels, or the defaults if the service does
+   * not exist or its labels are invalid.
+   */
   static ServiceBalancing balancing(View view, ServiceId id) {
     Service service = view.service(id);
     return service == null
@@ -180,8 +203,9 @@ public final class FrontendPlan {
   }
 
   /**
-   * How long connections of a task get to end where it is unknown whether it has any; none for a
-   * task that cannot have any.
+   * Returns how long to wait for a task's connections to close if the data plane cannot count them.
+   * Returns zero for a task that cannot have connections, because it has no address or never
+   * reached the state RUNNING.
    */
   public static Duration drain(View view, Task task) {
     boolean served = !task.attachments().isEmpty() && !task.state().isBefore(TaskState.RUNNING);
@@ -193,9 +217,10 @@ public final class FrontendPlan {
   }
 
   /**
-   * One frontend.
+   * Builds the balancer frontend for one port of a service.
    *
-   * @param node the node whose port it is, if that matters
+   * @param node the node whose port this is, if the frontend prefers tasks on that node; otherwise
+   *     null
    */
   private Frontend frontend(
       ServiceFrontend place,
@@ -206,7 +231,8 @@ public final class FrontendPlan {
     FrontendOptions options = tcp ? how.options() : how.options().withProxyProtocolIn(false);
     Algorithm algorithm = how.algorithm();
     if (place.backends().stream().anyMatch(backend -> backend.weight() > 0)) {
-      // The nearest task, or the least busy one, would get more than its share beside canaries.
+      // Weights split the traffic between canaries and stable tasks. Preferring the nearest or the
+      // least busy task would distort that split.
       options = options.withSameNodeFirst(false);
       algorithm = algorithm == Algorithm.LEAST_CONNECTIONS ? Algorithm.ROUND_ROBIN : algorithm;
     }
@@ -248,7 +274,7 @@ public final class FrontendPlan {
         binds.add(socket(LOCALHOST, place.port()));
       }
     }
-    return binds.stream().distinct().toList(); // nodes of one machine may share its address
+    return binds.stream().distinct().toList(); // Nodes on the same machine may share one address.
   }
 
   private static InetSocketAddress socket(String address, int port) {
@@ -295,7 +321,10 @@ public final class FrontendPlan {
     return container != null && backend.address().equals(container.address());
   }
 
-  /** Notes where the ports of virtual addresses were opened. */
+  /**
+   * Records in the port map which ports of the machine the balancer opened for virtual addresses.
+   * Does nothing if ports are not mapped.
+   */
   void opened(List<Listening> listening) {
     if (ports == null) {
       return;
@@ -313,7 +342,10 @@ public final class FrontendPlan {
     ports.openedForServices(opened);
   }
 
-  /** All published ports, where none is open for one and the same reason. */
+  /**
+   * Returns all published ports as closed with the given cause. This is used when the balancer as a
+   * whole has failed.
+   */
   List<ClosedPort> allClosed(String cause) {
     List<BindFailure> failures = new ArrayList<>();
     for (Frontend frontend : frontends) {
@@ -327,7 +359,10 @@ public final class FrontendPlan {
     return problems(failures);
   }
 
-  /** What is not open of what was planned, given what the balancer could not open. */
+  /**
+   * Returns the ports that are not open: the ports that this data plane cannot serve, and the ports
+   * that the balancer failed to bind.
+   */
   List<ClosedPort> problems(List<BindFailure> failures) {
     Map<String, String> nodes = new HashMap<>();
     view.nodes()
@@ -395,7 +430,10 @@ public final class FrontendPlan {
         : new ClosedPort(service.name(), node, address, cause, service.scope());
   }
 
-  /** What of a plan is not as it runs. */
+  /**
+   * Returns the differences between the planned frontends and the listeners that the balancer
+   * actually runs.
+   */
   static List<Difference> differences(List<Frontend> intended, List<Serving> actual) {
     Map<String, String> wanted = new TreeMap<>();
     for (Frontend frontend : intended) {

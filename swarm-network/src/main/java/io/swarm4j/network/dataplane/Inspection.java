@@ -3,15 +3,15 @@ package io.swarm4j.network.dataplane;
 import java.util.List;
 
 /**
- * The result of a drift check: the differences between a data plane and its desired state.
+ * The result of comparing a data plane with its desired state.
  *
- * @param intended the revision of the state that it was compared with
- * @param applied the revision that was in force
- * @param differences what differs; empty when all is well
+ * @param intended the revision of the state that the data plane was compared with
+ * @param applied the revision that the data plane had applied
+ * @param differences the differences that were found; empty if the data plane is as desired
  */
 public record Inspection(long intended, long applied, List<Difference> differences) {
 
-  /** Copies the list. */
+  /** Creates an instance with an immutable copy of the list. */
   public Inspection {
     differences = List.copyOf(differences);
   }

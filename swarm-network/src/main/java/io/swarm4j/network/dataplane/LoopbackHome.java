@@ -12,21 +12,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the loopback addresses of a swarm whose nodes all live in one JVM: those that it had before
- * or, where another swarm of the machine has taken them meanwhile, others, to which it moves.
+ * Leases the loopback addresses for a swarm whose nodes all run in one JVM. A restarted swarm gets
+ * its previous address block. If another swarm on the machine has taken that block, all addresses
+ * are moved to a free block.
  *
- * <p>To be the first component of each manager, since the others keep account of addresses.
- * Thread-safe.
+ * <p>This must be the first reconciler of each manager, because the other reconcilers cache
+ * addresses. This class is thread-safe.
  */
 public final class LoopbackHome implements Reconciler, AutoCloseable {
   private final Time time;
   private @Nullable AddressPlan plan;
 
+  /**
+   * Creates an instance that has not leased any addresses yet.
+   *
+   * @param time supplies the random number that selects the block for a new swarm
+   */
   public LoopbackHome(Time time) {
     this.time = time;
   }
 
-  /** The addresses that the swarm has from now on. */
+  /** Returns the swarm's address plan, and leases a free block first if none is leased yet. */
   public synchronized AddressPlan plan() {
     AddressPlan present = plan;
     if (present == null) {
@@ -40,7 +46,7 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
   public synchronized void begin(Control control, Transaction tx) {
     Network ingress = NetworkLookup.ingress(tx);
     if (ingress == null) {
-      return; // a new swarm
+      return; // A new swarm has no addresses to keep.
     }
     Subnet mine = ingress.spec().pools().get(0).subnet();
     if (plan == null) {
@@ -51,15 +57,15 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    // addresses stay as they are
+    // The address block does not change while the swarm runs.
   }
 
   @Override
   public void end() {
-    // the next leader has the same ones
+    // The next leader uses the same address block.
   }
 
-  /** Lets others have the addresses. */
+  /** Releases the address block, so that other swarms can lease it. */
   @Override
   public synchronized void close() {
     if (plan != null) {

@@ -13,17 +13,21 @@ import java.nio.channels.ServerSocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block {@code 127.x.0.0/16} of this machine's loopback addresses that one swarm has for itself
- * among all swarms of the machine, whatever process they live in.
+ * An exclusive lease on a block {@code 127.x.0.0/16} of loopback addresses. No other swarm on the
+ * machine can lease the same block, even from another process.
  *
- * <p>The lock is a socket that listens on port 65535 of the block's first address: the kernel
- * refuses a second one, and lets go of it when the process ends in whatever way. Thread-safe.
+ * <p>The lock is a socket that listens on port 65535 of {@code 127.x.0.1}. The kernel rejects a
+ * second such socket, and releases the lock when the process exits for any reason. This class is
+ * thread-safe.
  */
 public final class LoopbackLease implements AutoCloseable {
-  /** The lowest x. Below are the addresses that people and other programs use by hand. */
+  /**
+   * The lowest block number, which is the x in {@code 127.x.0.0/16}. Lower blocks are left to users
+   * and other programs.
+   */
   public static final int FIRST_BLOCK = 64;
 
-  /** The highest x. */
+  /** The highest block number, which is the x in {@code 127.x.0.0/16}. */
   public static final int LAST_BLOCK = 127;
 
   private static final int BLOCKS = LAST_BLOCK - FIRST_BLOCK + 1;
@@ -39,8 +43,9 @@ public final class LoopbackLease implements AutoCloseable {
   }
 
   /**
-   * Whether this machine lets a program listen on loopback addresses other than 127.0.0.1. Linux
-   * and Windows do; macOS does only for addresses that an administrator has added.
+   * Returns whether programs on this machine can listen on loopback addresses other than 127.0.0.1.
+   * Linux and Windows allow this. macOS allows it only for addresses that an administrator has
+   * added.
    */
   public static boolean isSupported() {
     try (ServerSocketChannel probe = listen(FIRST_BLOCK, 0)) {
@@ -51,12 +56,14 @@ public final class LoopbackLease implements AutoCloseable {
   }
 
   /**
-   * Takes the first free block.
+   * Leases the first free loopback block.
    *
-   * @param start the x to begin with, from 64 to 127; after 127 the search continues at 64. Swarms
-   *     that start at different places keep their addresses over a restart
+   * @param start the block number at which the search starts, from 64 to 127. After 127 the search
+   *     continues at 64. Swarms that start at different numbers keep their addresses across
+   *     restarts
    * @throws io.swarm4j.model.InvalidSpecException if {@code start} is out of range
-   * @throws UnavailableException if every block is taken, or the platform has no such addresses
+   * @throws UnavailableException if all blocks are in use, or the platform does not support these
+   *     addresses
    */
   public static LoopbackLease acquire(int start) {
     return acquire(start, LOCK_PORT);
@@ -105,20 +112,20 @@ public final class LoopbackLease implements AutoCloseable {
     }
   }
 
-  /** The x of {@code 127.x.0.0/16}. */
+  /** Returns the block number, which is the x in {@code 127.x.0.0/16}. */
   public int block() {
     return block;
   }
 
   /**
-   * The leased addresses. The first and the last one of the range are as good as any other, but
-   * port 65535 of 127.x.0.1 is taken by the lease itself.
+   * Returns the leased range. All of its addresses are usable, including the first and the last,
+   * but the lease itself occupies port 65535 of {@code 127.x.0.1}.
    */
   public Subnet subnet() {
     return new Subnet(Ip.v4(127, block, 0, 0), PREFIX);
   }
 
-  /** Gives the block back. May be called more than once. */
+  /** Releases the block. This method may be called more than once. */
   @Override
   public void close() {
     try {

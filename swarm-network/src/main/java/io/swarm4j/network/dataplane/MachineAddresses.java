@@ -6,24 +6,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a machine lets a swarm listen.
+ * Describes the addresses on which a swarm can listen on one machine.
  *
- * @param localhost whether published ports are also open on 127.0.0.1
- * @param held whether an address is one of this machine; no other is listened on, nor called unless
- *     its node has told that a task is there
- * @param ports where ports are if all nodes, services and tasks share one address; null if each has
- *     addresses of its own
+ * @param localhost whether published ports are also opened on 127.0.0.1
+ * @param held tests whether an address belongs to this machine. The swarm listens on no other
+ *     address, and connects to another address only if a node has reported that a task runs there
+ * @param ports the port mappings if all nodes, services and tasks share one address; null if each
+ *     has its own addresses
  * @param neighbours the other machines of the swarm
  */
 public record MachineAddresses(
     boolean localhost, Predicate<Ip> held, @Nullable PortMap ports, Neighbours neighbours) {
 
-  /** Of the only machine of a swarm. */
+  /** Creates an instance for a swarm that runs entirely on this machine. */
   public MachineAddresses(boolean localhost, Predicate<Ip> held, @Nullable PortMap ports) {
     this(localhost, held, ports, Neighbours.NONE);
   }
 
-  /** Whether one can listen on an address that the swarm has given out. */
+  /** Returns whether a socket can be bound to an address that the swarm has allocated. */
   boolean canListenOn(Ip address) {
     return ports == null && held.test(address);
   }

@@ -29,16 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The name server of a swarm in one JVM, for tasks that are programs of their own: it listens on
- * the gateway address of every network that is in use. Runs on the data plane's loop.
+ * Runs the DNS server of the user-space data plane, for tasks that are separate programs. The
+ * server listens on the gateway address of every network that is in use. This class runs on the
+ * data plane's loop.
  */
 final class NamePlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NamePlane.class);
 
-  /** Where port 53 is for privileged programs only, or taken. */
+  /** The fallback port, which is used if port 53 requires privileges or is already in use. */
   private static final int OTHER_PORT = 10_053;
 
-  /** How soon what could not be opened is tried again; twice as late each time, to the most. */
+  /**
+   * The initial delay before a failed bind is retried. The delay doubles after each attempt, up to
+   * {@link #LAST_RETRY}.
+   */
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
   private static final Duration LAST_RETRY = Duration.ofSeconds(64);
@@ -50,7 +54,10 @@ final class NamePlane implements AutoCloseable {
   private final Predicate<Ip> held;
   private final Set<InetSocketAddress> refused = new HashSet<>();
 
-  /** Kept from when the server starts. */
+  /**
+   * The owners of all addresses. This is null until the DNS server starts, and is kept up to date
+   * from then on.
+   */
   private @Nullable AddressHolders holders;
 
   private View view = View.EMPTY;
@@ -62,9 +69,10 @@ final class NamePlane implements AutoCloseable {
   private volatile Map<NetworkId, InetSocketAddress> open = Map.of();
 
   /**
-   * Listens nowhere yet.
+   * Creates an instance that does not listen yet.
    *
-   * @param held whether an address is one of this machine: the gateways of other networks are not
+   * @param held tests whether an address belongs to this machine; the server listens only on
+   *     gateway addresses that do
    */
   NamePlane(String name, Loop loop, Chance chance, Discovery discovery, Predicate<Ip> held) {
     this.name = name;
@@ -93,19 +101,26 @@ final class NamePlane implements AutoCloseable {
     }
   }
 
-  /** Completes once the servers that were asked for last are open, or cannot be. Any thread. */
+  /**
+   * Returns a future that completes once the most recently requested DNS sockets have been opened
+   * or have failed to open. May be called from any thread.
+   */
   CompletableFuture<Void> settled() {
-    // where port 53 is refused, another attempt follows
+    // If port 53 could not be bound, an attempt on the fallback port has replaced the future, so
+    // check again.
     return settled.thenCompose(done -> settled.isDone() ? settled : settled());
   }
 
-  /** Questions received since the start. Any thread. */
+  /** Returns the number of DNS queries received since the start. May be called from any thread. */
   long queries() {
     DnsServer present = server;
     return present == null ? 0 : present.queries();
   }
 
-  /** The networks whose names are not answered, or are though they shall not be. */
+  /**
+   * Returns a difference for each network whose DNS socket is missing, or is open although it
+   * should not be.
+   */
   List<Difference> differences(View state) {
     Map<NetworkId, InetSocketAddress> actual = new TreeMap<>(open);
     List<Difference> found = new ArrayList<>();
@@ -196,7 +211,7 @@ final class NamePlane implements AutoCloseable {
     }
     if (!before.containsAll(refused)) {
       retry = FIRST_RETRY;
-      listen(view); // at once, on the other port
+      listen(view); // Try the fallback port immediately.
     } else if (!refused.isEmpty() && !retrying) {
       retrying = true;
       loop.schedule(retry, this::retry);
@@ -209,7 +224,7 @@ final class NamePlane implements AutoCloseable {
     listen(view);
   }
 
-  /** Where the names of each network are answered. Any thread. */
+  /** Returns the address of the DNS server for each network. May be called from any thread. */
   Map<NetworkId, InetSocketAddress> open() {
     return open;
   }

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A machine as one of several that carry a swarm's network in user space.
+ * Describes how this machine relates to the other machines of a swarm that uses the user-space data
+ * plane.
  *
- * @param outside its addresses at which other machines find published ports
- * @param elsewhere whether a node is on another machine; here its tasks are reached at their own
- *     addresses all the same, by TCP
+ * @param outside the addresses of this machine at which other machines reach its published ports
+ * @param elsewhere tests whether a node runs on another machine. The tasks of such a node are still
+ *     reachable from here at their own addresses, but only over TCP
  */
 public record Neighbours(List<Ip> outside, Predicate<Node> elsewhere) {
 
-  /** Of a machine that has all nodes of its swarm. */
+  /** The value for a machine that runs all nodes of its swarm. */
   public static final Neighbours NONE = new Neighbours(List.of(), node -> false);
 
   public Neighbours {

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves all addresses of a swarm from one block to another of the same size, each to the same place
- * within it.
+ * Moves all addresses of a swarm from one block to another block of the same size. Each address
+ * keeps its offset within the block.
  */
 final class Renumbering {
   private final Subnet from;
@@ -31,7 +31,10 @@ final class Renumbering {
     this.to = to;
   }
 
-  /** In one transaction, however many there are: half of them would be in no network. */
+  /**
+   * Moves all addresses to the new block. This uses a single transaction of any size, because a
+   * partial move would leave addresses outside their networks.
+   */
   void carryOut(Transaction tx) {
     Cluster cluster = tx.cluster();
     tx.put(

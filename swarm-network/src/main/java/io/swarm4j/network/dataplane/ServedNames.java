@@ -12,11 +12,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Names that are also served on the gateway address of each network.
+ * A name resolver for a swarm that also runs a DNS server on the gateway address of each network.
  *
- * @param names finds them
- * @param views gives the state that tells the gateways
- * @param held whether an address is one of this machine
+ * @param names the resolver that performs the lookups
+ * @param views supplies the current state, from which the gateway addresses are read
+ * @param held tests whether an address belongs to this machine
  */
 public record ServedNames(NameResolver names, Supplier<View> views, Predicate<Ip> held)
     implements NameResolver {

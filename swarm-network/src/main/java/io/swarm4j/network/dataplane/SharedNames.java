@@ -7,10 +7,11 @@ import io.swarm4j.model.NetworkId;
 import java.util.List;
 
 /**
- * Names whose addresses exist within the swarm alone.
+ * A name resolver for a swarm that shares one machine address. The resolved addresses exist only
+ * within the swarm, so clients must translate them with the port map.
  *
- * @param names finds them
- * @param ports where the ports of these addresses are
+ * @param names the resolver that performs the lookups
+ * @param ports maps the ports of the resolved addresses to ports of the machine
  */
 public record SharedNames(NameResolver names, PortMap ports) implements NameResolver {
 

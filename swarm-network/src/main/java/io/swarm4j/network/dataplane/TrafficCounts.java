@@ -1,15 +1,15 @@
 package io.swarm4j.network.dataplane;
 
 /**
- * What a data plane has carried since its start.
+ * The traffic that a data plane has carried since it started.
  *
- * @param connections connections and flows of datagrams that clients have opened
- * @param open those that have not ended
- * @param refused those that no task could take
- * @param failedConnects attempts to connect to a task that failed
- * @param fromClients bytes that clients have sent
- * @param toClients bytes that tasks have sent
- * @param names questions for names that were answered
+ * @param connections the number of TCP connections and UDP flows that clients have opened
+ * @param open the number of connections and flows that are still open
+ * @param refused the number of connections that were rejected because no task could accept them
+ * @param failedConnects the number of failed attempts to connect to a task
+ * @param fromClients the number of bytes that clients have sent
+ * @param toClients the number of bytes that tasks have sent
+ * @param names the number of DNS queries
  */
 public record TrafficCounts(
     long connections,
@@ -20,6 +20,6 @@ public record TrafficCounts(
     long toClients,
     long names) {
 
-  /** Nothing was carried. */
+  /** The counts of a data plane that has carried no traffic. */
   public static final TrafficCounts NONE = new TrafficCounts(0, 0, 0, 0, 0, 0, 0);
 }

@@ -5,7 +5,8 @@ import io.swarm4j.network.lb.BalancerStats.FrontendStats;
 import java.util.Map;
 
 /**
- * Adds up the bytes of a balancer's frontends, so that the sum does not fall when one of them goes.
+ * Accumulates the byte counts of a balancer's frontends, so that the totals do not decrease when a
+ * frontend is removed.
  */
 final class TrafficMeter {
   private Map<String, FrontendStats> seen = Map.of();
@@ -19,7 +20,9 @@ final class TrafficMeter {
       FrontendStats before = seen.get(each.getKey());
       fromClients += now.fromClients();
       toClients += now.toClients();
-      if (before != null && before.accepted() <= now.accepted()) { // else it is another one
+      // A lower count means that the frontend was recreated with the same id, and its counters
+      // restarted at zero.
+      if (before != null && before.accepted() <= now.accepted()) {
         fromClients -= before.fromClients();
         toClients -= before.toClients();
       }

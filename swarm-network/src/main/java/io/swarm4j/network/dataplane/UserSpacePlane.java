@@ -42,19 +42,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data plane of a swarm in one JVM: a balancer behind the published ports of all its nodes and
- * behind all virtual addresses, kept in step with the committed state.
+ * The user-space data plane of a swarm. It runs a load balancer behind the published ports and
+ * virtual addresses, and a DNS server, and keeps both in sync with the committed state.
  *
- * <p>Changes that arrive while a configuration is being applied go together into the next one. Runs
- * on a loop of its own.
+ * <p>The plane owns the endpoint table, the balancer, the DNS server, and the list of task stops
+ * that wait until their task is withdrawn from the balancer. It runs on its own event loop, and its
+ * public methods may be called from other threads.
+ *
+ * <p>Changes that arrive while a configuration is being applied are combined into the next
+ * configuration. The plane needs no privileges, but all traffic is copied through this JVM.
  */
 public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UserSpacePlane.class);
 
-  /** How long the stop of a task waits for a withdrawal that does not come about. */
+  /**
+   * The maximum time that a caller waits for the balancer or the DNS server to apply a revision.
+   * After this time, a task is stopped even if it has not been withdrawn from the balancer.
+   */
   private static final Duration WITHDRAWAL_LEASE = Duration.ofSeconds(5);
 
-  /** How soon ports that others held are tried again. */
+  /** The delay before ports that could not be opened are tried again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private static final long CLOSE_SECONDS = 5;
@@ -67,7 +74,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private final @Nullable BackendRelays relays;
   private final List<Waiting> waiting = new ArrayList<>();
 
-  /** Tasks with connections that did not drain in time. */
+  /**
+   * The tasks whose connections did not close within the drain time. These connections are cut when
+   * the task terminates.
+   */
   private final Set<TaskId> lingering = new HashSet<>();
 
   private final Set<NodeId> halted = new HashSet<>();
@@ -104,16 +114,19 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Starts a plane that keeps in step with what {@code store} commits.
+   * Starts a data plane that follows the commits of {@code store}.
    *
-   * @param machine where it lets the swarm listen
+   * @param machine the addresses on which this machine lets the swarm listen
    */
   public static UserSpacePlane following(
       Store store, String name, Time time, MachineAddresses machine, Discovery discovery) {
     return following(store::view, store.feed(), name, time, machine, discovery);
   }
 
-  /** The same that keeps in step with a state that is followed. */
+  /**
+   * Starts a data plane that follows a change feed. If the plane falls too far behind the feed, it
+   * reloads the state from {@code views}.
+   */
   public static UserSpacePlane following(
       Supplier<View> views,
       ChangeFeed feed,
@@ -125,7 +138,8 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * The same whose balancer uses the relays of injected faults, if any.
+   * Starts a data plane that follows a change feed, and whose balancer connects to tasks through
+   * the given fault-injection relays, if any.
    *
    * @deprecated only for other parts of this library
    */
@@ -163,7 +177,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
             }));
   }
 
-  /** Follows a manager's commits; calls arrive on the plane's loop. */
+  /**
+   * Returns a listener that applies each commit to this plane. The listener must be called on the
+   * plane's loop.
+   */
   private ChangeFeed.Listener listener(Runnable onLost) {
     return new ChangeFeed.Listener() {
       @Override
@@ -178,7 +195,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     };
   }
 
-  /** Starts afresh from a state. Loop only. */
+  /**
+   * Recomputes and applies the whole configuration from a state. Must be called on the plane's
+   * loop.
+   */
   void reset(View state) {
     view = state;
     endpoints.reset(state);
@@ -319,8 +339,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * What has not drained in time stays open until the task has ended: told to stop, its program can
-   * still tell clients on kept connections to go elsewhere.
+   * Cuts the connections that did not drain in time, once their task has terminated. They stay open
+   * until then, so that a program that has received its stop signal can still tell clients on
+   * persistent connections to reconnect elsewhere.
    */
   private void cutIfEnded(TaskId id) {
     Task task = view.task(id);
@@ -359,8 +380,8 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Completes once a revision is in force in the balancer and the name servers, or the lease for
-   * that is over. Any thread.
+   * Returns a stage that completes once the balancer and the DNS server have applied a revision.
+   * The stage waits at most five seconds for each of them. May be called from any thread.
    */
   public CompletionStage<@Nullable Void> inForce(long revision) {
     return balanced(revision).thenCompose(done -> named());
@@ -396,9 +417,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Compares what runs with what the state intends, computed afresh. Any thread.
+   * Compares the running balancer and DNS server with a configuration that is computed from scratch
+   * from the current state. May be called from any thread.
    *
-   * @param repair whether to put that in place
+   * @param repair whether to apply the computed configuration if there are differences
    */
   public CompletionStage<Inspection> inspect(boolean repair) {
     return CompletableFuture.supplyAsync(this::examine, loop)
@@ -441,10 +463,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Closes the published ports of a node that is halted, or opens those of one that runs again. Any
-   * thread.
+   * Closes the published ports of a halted node, or reopens them when the node runs again. May be
+   * called from any thread.
    *
-   * @return completes once that is in force
+   * @return a stage that completes once the change has been applied
    */
   public CompletionStage<@Nullable Void> setHalted(NodeId node, boolean isHalted) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -457,12 +479,15 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return done;
   }
 
-  /** Published ports that could not be opened. Any thread. */
+  /** Returns the ports that could not be opened. May be called from any thread. */
   public List<ClosedPort> closedPorts() {
     return problems;
   }
 
-  /** What it has carried since its start. Any thread. */
+  /**
+   * Returns the traffic that this plane has carried since it started. May be called from any
+   * thread.
+   */
   public TrafficCounts counts() {
     Balancer present = balancer;
     long queries = names.queries();
@@ -472,8 +497,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * The connections that it has handed to tasks. Any thread.
+   * Returns the connection counts of the tasks, and resets the counts of accepted connections. May
+   * be called from any thread.
    *
+   * @param all true for all tasks, false for only the tasks that were withdrawn from the balancer
    * @deprecated only for other parts of this library
    */
   @Deprecated(since = "0.4.0")
@@ -488,14 +515,15 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
             .toList();
   }
 
-  /** Where the names of each network are answered. Any thread. */
+  /** Returns the address of the DNS server for each network. May be called from any thread. */
   public Map<NetworkId, InetSocketAddress> nameServers() {
     return names.open();
   }
 
   /**
-   * Closes all listeners and connections; a stop that waits for a withdrawal goes ahead. Not on the
-   * plane's loop.
+   * Closes all listeners and connections. Task stops that wait for their withdrawal from the
+   * balancer are allowed to proceed. This method blocks, so it must not be called on the plane's
+   * loop.
    */
   @Override
   public void close() {

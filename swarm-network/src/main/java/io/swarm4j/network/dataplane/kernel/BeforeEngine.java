@@ -8,22 +8,27 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Puts the swarm's name server before the engine's, in a container that was not created for
- * networks of the swarm. An engine fixes the servers to which it forwards when it creates a
- * container, and asks them from the host, where a query cannot be traced to its container.
+ * Puts the swarm's DNS server in front of the Docker Engine's resolver, for a container that was
+ * not created on a swarm network. The engine fixes its upstream servers when it creates a
+ * container. It also queries them from the host, so they cannot tell which container is asking.
  *
- * <p>So the container's questions are led to the node's server, which hands those that it cannot
- * answer back to the engine's, by a port of the container that only the node reaches.
+ * <p>The container's queries are therefore redirected to the node's DNS server. That server
+ * forwards the names that it does not know back to the engine's resolver, through a port of the
+ * container that only the node can reach.
  *
- * @param server the node's address on an overlay of the container
- * @param container the container's address there
- * @param resolver the engine's name server
+ * @param server the node's address on one of the container's overlay networks
+ * @param container the container's address on that network
+ * @param resolver the engine's resolver inside the container
  */
 record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements NameDetour {
   private static final int PORT_BACK = 5344;
   private static final String LOOPBACK = "127.0.0.0/8";
 
-  /** Stays for as long as the namespace does, like the setting that it makes up for. */
+  /**
+   * The nftables table that drops external packets with loopback addresses. It compensates for
+   * enabling {@code route_localnet}, and like that setting it stays for the lifetime of the
+   * namespace.
+   */
   private static final String GUARD = "ip swarm4j_loopback";
 
   @Override
@@ -48,10 +53,11 @@ record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements
   }
 
   /**
-   * Lets a container route loopback addresses, as both ways need, without opening to neighbors what
-   * listens on these. Its interfaces need not be there yet.
+   * Enables the routing of loopback addresses in a container, which the DNS redirection needs in
+   * both directions. Also adds rules that keep other hosts from reaching the container's loopback
+   * listeners. The container's interfaces need not exist yet.
    *
-   * @param further commands of nft that take effect in the same step
+   * @param further additional nft commands to apply in the same transaction
    */
   static void prepare(NamespaceTools inContainer, List<String> further) {
     List<String> commands =

@@ -2,19 +2,22 @@ package io.swarm4j.network.dataplane.kernel;
 
 import java.util.List;
 
-/** Runs programs of the operating system. Blocks. */
+/** Runs external programs. All methods block. */
 interface CommandRunner {
 
   /**
-   * Runs a program to its end.
+   * Runs a program, waits for it to exit, and returns its output.
    *
    * @param command the program and its arguments
-   * @param input what it reads
-   * @throws KernelException if it does not exist, does not end in time, or ends with other than 0
+   * @param input the text for the program's standard input
+   * @throws KernelException if the program does not exist, times out, or exits with a non-zero code
    */
   String run(List<String> command, String input);
 
-  /** For changes of nftables that follow each other in one namespace. */
+  /**
+   * Returns an object that applies successive nftables changes in one network namespace. By default
+   * each change starts a new nft process.
+   */
   default NftChanges nft(NetworkNamespace where) {
     return changes -> run(where.command("nft", "-f", "-"), String.join("\n", changes) + "\n");
   }

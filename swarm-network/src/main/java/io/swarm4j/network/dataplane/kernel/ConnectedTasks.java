@@ -9,9 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks of a node whose namespaces translate virtual addresses, and who waits for others. */
+/**
+ * Tracks the tasks on a node whose network namespaces are ready to translate virtual addresses, and
+ * lets callers wait until a task is ready.
+ */
 final class ConnectedTasks {
-  /** Less than resolvers wait for an answer. */
+  /**
+   * The maximum wait for a task's namespace. It is shorter than the timeout of DNS resolvers, whose
+   * queries are held during the wait.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
@@ -25,15 +31,18 @@ final class ConnectedTasks {
     this.loop = loop;
   }
 
-  /** A further task is about to come into the namespace of a container. For any thread. */
+  /**
+   * Announces that a task is about to be added to a container's namespace, so that {@link #await}
+   * also waits for that task. May be called from any thread.
+   */
   void expect(TaskId task, NetworkNamespace namespace) {
     expected.put(task, namespace);
     loop.schedule(TIMEOUT, () -> expected.remove(task, namespace));
   }
 
   /**
-   * Completes once a task is one of them, with all that are expected in its container, or after a
-   * few seconds. For any thread.
+   * Returns a future that completes once the task and all other tasks expected in its container are
+   * ready, or after a timeout of a few seconds. May be called from any thread.
    */
   CompletableFuture<Void> await(TaskId task) {
     return expected.isEmpty()
@@ -70,19 +79,26 @@ final class ConnectedTasks {
     return new CompletableFuture<>();
   }
 
-  /** A client's own container may start again, in another namespace. */
+  /**
+   * Returns whether the task is ready in a namespace that still exists. A standalone container may
+   * have restarted in a new namespace.
+   */
   private boolean contains(TaskId task) {
     NetworkNamespace namespace = connected.get(task);
     return namespace != null && namespace.exists();
   }
 
-  /** On the loop. Where a namespace is out of reach, there is nothing to wait for. */
+  /**
+   * Marks a task as ready, and releases the callers that wait for it. A task whose namespace is not
+   * accessible also counts as ready, because there is nothing to wait for. Must be called on the
+   * loop.
+   */
   void add(TaskId task, NetworkNamespace namespace) {
     connected.put(task, namespace.exists() ? namespace : NetworkNamespace.OWN);
     release(task);
   }
 
-  /** On the loop. */
+  /** Forgets a task, and releases the callers that wait for it. Must be called on the loop. */
   void remove(TaskId task) {
     connected.remove(task);
     release(task);

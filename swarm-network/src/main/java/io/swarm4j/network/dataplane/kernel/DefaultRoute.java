@@ -6,13 +6,17 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import java.util.List;
 
 /**
- * Lets the replies of a task on several networks leave by the one on which its clients come in. An
- * engine takes any; a reply to a datagram would then have an address that its client never called.
+ * Sets the default route of a task on several networks to the network through which published ports
+ * reach the task. The Docker Engine picks an arbitrary network, so a UDP reply could have a source
+ * address that the client never sent to.
  */
 final class DefaultRoute {
   private DefaultRoute() {}
 
-  /** Leaves alone a route that the task has set itself. */
+  /**
+   * Replaces the task's default route if it points to the gateway of the wrong overlay network. Any
+   * other route, such as one that the task has set itself, is left unchanged.
+   */
   static void set(LocalTask task, List<Overlay> overlays, CommandRunner commands) {
     Ip wanted = task.gateway();
     if (wanted == null) {

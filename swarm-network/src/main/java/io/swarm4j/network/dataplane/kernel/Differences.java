@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Compares what is intended with what a kernel has, and adds what differs to a list. */
+/**
+ * Helpers that compare desired values with the values in the kernel, and append each difference to
+ * a list.
+ */
 final class Differences {
   private Differences() {}
 

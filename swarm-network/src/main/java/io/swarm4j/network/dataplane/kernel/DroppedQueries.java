@@ -10,14 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The part of a host's {@link NatTable} that notices a firewall between tasks and their name
- * server. It notes the bridges from which queries have come of late, before and behind all filters.
+ * The part of the host's {@link NatTable} that detects a firewall between tasks and their DNS
+ * server. It records the bridges from which queries recently arrived, once before and once after
+ * all filter chains.
  */
 final class DroppedQueries {
   private static final String ASKED = "asked";
   private static final String HEARD = "heard";
 
-  /** The sets whose elements come and go by themselves. */
+  /** The names of the sets whose elements the kernel adds and expires automatically. */
   static final Set<String> SETS = Set.of(ASKED, HEARD);
 
   private static final int BEFORE_FILTERS = -1000;
@@ -25,10 +26,11 @@ final class DroppedQueries {
 
   private DroppedQueries() {}
 
-  /** The commands that add it to the table. */
+  /** Returns the nft commands that add the sets and chains to the host's table. */
   static List<String> create() {
     List<String> commands = new ArrayList<>(note(ASKED, BEFORE_FILTERS, 60));
-    commands.addAll(note(HEARD, BEHIND_FILTERS, 61)); // never forgotten before its query
+    // The extra second keeps an entry from expiring before the matching entry in the first set.
+    commands.addAll(note(HEARD, BEHIND_FILTERS, 61));
     return commands;
   }
 
@@ -42,9 +44,9 @@ final class DroppedQueries {
   }
 
   /**
-   * The bridges whose queries were all dropped in the last minute.
+   * Returns a difference for each bridge whose DNS queries were all dropped during the last minute.
    *
-   * @param table the elements of the host's table, by set
+   * @param table the elements of the host's table, by set name
    */
   static List<Difference> differences(Map<String, Map<String, String>> table) {
     Set<String> dropped = bridges(table, ASKED);
@@ -59,7 +61,10 @@ final class DroppedQueries {
         .toList();
   }
 
-  /** An element is listed as {@code "s4jb4097" expires 59s}. */
+  /**
+   * Returns the bridge names in a set. nft lists each element in the form {@code "s4jb4097" expires
+   * 59s}.
+   */
   private static Set<String> bridges(Map<String, Map<String, String>> table, String set) {
     return table.getOrDefault(set, Map.of()).keySet().stream()
         .map(element -> element.split("\"", -1)[1])

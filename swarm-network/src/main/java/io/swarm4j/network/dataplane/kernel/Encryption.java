@@ -18,38 +18,48 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What IPsec shall do for the encrypted overlays of a node: ESP in transport mode around the VXLAN
- * packets from and to each node that is on one of them.
+ * The IPsec configuration for the encrypted overlay networks of a node. It applies ESP in transport
+ * mode to the VXLAN packets exchanged with every other node on these networks.
  *
- * <p>Two nodes work out the same from the keys of the swarm, without a word to each other: each
- * direction and key has a number (SPI) and a secret of its own, so that no two senders ever use the
- * same one with AES-GCM. Which packets are to be encrypted, {@link EncryptionTable} tells by a
- * mark.
+ * <p>Two nodes derive matching configurations from the swarm's keys, without negotiation. Each
+ * direction and key has its own SPI and secret, so that no two senders ever use the same AES-GCM
+ * key. {@link EncryptionTable} marks the packets to encrypt.
  *
- * @param states the security associations, by the words of {@code ip xfrm state} that identify them
- * @param policies what is to be encrypted how, by the words of {@code ip xfrm policy} that do
+ * @param states the parameters of each security association, keyed by the {@code ip xfrm state}
+ *     arguments that identify it
+ * @param policies the parameters of each policy, keyed by the {@code ip xfrm policy} arguments that
+ *     identify it
  */
 record Encryption(Map<String, String> states, Map<String, String> policies) {
-  /** Marks packets that must not leave as they are; also the number of what is ours. */
+  /**
+   * The packet mark of traffic that must be encrypted. It is also the {@code reqid} that identifies
+   * the swarm's security associations.
+   */
   static final int MARK = 0x53344a;
 
-  /** By which our policies are told from those of others. */
+  /**
+   * The priority of the swarm's IPsec policies, which distinguishes them from the policies of other
+   * programs.
+   */
   static final int PRIORITY = 5344;
 
-  /** What ESP with AES-GCM adds to a packet at most, in bytes. */
+  /** The maximum number of bytes that ESP with AES-GCM adds to a packet. */
   static final int OVERHEAD = 40;
 
-  /** 128 bits of key and 32 of salt (RFC 4106, section 8.1). */
+  /** The size of the key material: a 128-bit key and a 32-bit salt (RFC 4106, section 8.1). */
   private static final int MATERIAL_BYTES = 20;
 
-  /** Lower ones are reserved (RFC 4303, section 2.1). */
+  /** The lowest usable SPI. Lower values are reserved (RFC 4303, section 2.1). */
   private static final int LOWEST_SPI = 256;
 
   static final Encryption NONE = new Encryption(Map.of(), Map.of());
 
-  /** One direction under one key. */
+  /** The IPsec security association for one direction between two nodes and one key. */
   private record Association(Ip from, Ip to, int spi, String material) {
-    /** As a host sees it that has one of the two addresses only by translation. */
+    /**
+     * Returns a copy with the same SPI and key but other addresses. A host behind NAT needs this,
+     * because its local address differs from its advertised address.
+     */
     Association between(Ip source, Ip destination) {
       return new Association(source, destination, spi, material);
     }
@@ -87,11 +97,11 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
   }
 
   /**
-   * Works it out.
+   * Derives the IPsec configuration of a node from its kernel configuration.
    *
-   * @param node the node's address, as other nodes know it
-   * @param local that of its host, which differs if the other is translated
-   * @param port the port of VXLAN
+   * @param node the node's address as other nodes know it
+   * @param local the host's own address, which differs from {@code node} behind NAT
+   * @param port the UDP port of VXLAN
    */
   static Encryption of(Ip node, Ip local, int port, KernelConfig config) {
     TreeSet<Ip> peers = new TreeSet<>();
@@ -132,7 +142,7 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
     return new Encryption(states, policies);
   }
 
-  /** Its secrets stay out of logs. */
+  /** Returns a summary that omits the secrets, so that they stay out of logs. */
   @Override
   public String toString() {
     return "Encryption[" + states.size() + " states, " + policies.size() + " policies]";

@@ -8,20 +8,24 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The nftables table that marks the packets of encrypted overlays for IPsec, and drops those that
- * came without it. It stands alone, so that hosts without such overlays are spared its hooks.
+ * The nftables table that marks the outgoing packets of encrypted overlay networks for IPsec, and
+ * drops incoming packets that were not encrypted. It is a separate table, so that hosts without
+ * encrypted networks do not run its hooks.
  *
- * @param networks the VXLAN identifiers of encrypted overlays, as nft lists them
+ * @param networks the VXLAN identifiers of the encrypted networks, formatted as nft lists them
  */
 record EncryptionTable(Set<String> networks, int port) {
   static final String NAME = "swarm4j_esp";
 
   private static final String SET = "networks";
 
-  /** The VXLAN identifier of a packet: it follows eight bytes of UDP and four of VXLAN. */
+  /**
+   * The nft expression for a packet's VXLAN identifier, which follows eight bytes of UDP header and
+   * four bytes of VXLAN header.
+   */
   private static final String VNI = "@th,96,24";
 
-  /** That of a configuration. */
+  /** Returns the table for the encrypted overlay networks of a configuration. */
   static EncryptionTable of(KernelConfig config, int port) {
     return new EncryptionTable(
         config.overlays().stream()
@@ -31,14 +35,17 @@ record EncryptionTable(Set<String> networks, int port) {
         port);
   }
 
-  /** One with the networks of both. */
+  /** Returns a table that covers the networks of both this table and {@code other}. */
   EncryptionTable with(EncryptionTable other) {
     Set<String> all = new TreeSet<>(networks);
     all.addAll(other.networks);
     return new EncryptionTable(all, port);
   }
 
-  /** The commands that put it in the place of whatever there is under its name. */
+  /**
+   * Returns the nft commands that replace any existing table of this name with this table. If there
+   * are no encrypted networks, the commands only delete the table.
+   */
   List<String> create() {
     List<String> commands = new ArrayList<>();
     commands.add("add table ip " + NAME);

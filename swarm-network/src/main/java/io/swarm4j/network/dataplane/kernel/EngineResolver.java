@@ -7,16 +7,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The name server that a Docker Engine runs within a container. Its own rules lead port 53 to the
- * ports on which it really listens.
+ * The DNS resolver that a Docker Engine runs inside a container. The engine's own rules redirect
+ * port 53 to the ports on which the resolver actually listens.
  *
- * @param udpPort its port for datagrams
- * @param tcpPort its port for connections
+ * @param udpPort the resolver's actual UDP port
+ * @param tcpPort the resolver's actual TCP port
  */
 record EngineResolver(int udpPort, int tcpPort) {
   static final Ip ADDRESS = Ip.v4(127, 0, 0, 11);
 
-  /** The one among the listeners of a container; empty if it has none. */
+  /**
+   * Finds the engine's resolver among the listening sockets of a container. Returns an empty
+   * optional if the container has no such resolver.
+   */
   static Optional<EngineResolver> among(HostListeners listeners) {
     Map<Protocol, Integer> ports = new EnumMap<>(Protocol.class);
     listeners.sockets().stream()

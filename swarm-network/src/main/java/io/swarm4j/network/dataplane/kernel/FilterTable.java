@@ -10,15 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The filter table of iptables, and where the node's rules belong in it. All changes are lines for
- * {@code iptables-restore --noflush}.
+ * A snapshot of the iptables filter table, which computes the changes that put the node's rules in
+ * the right positions. All changes are lines for {@code iptables-restore --noflush}.
  *
- * <p>The node accepts packets only in chains of its own. The jumps to these follow the operator's
- * rules, except for a default policy that is written as a rule. Docker's rules precede such a one,
- * too.
+ * <p>The node accepts packets only in its own chains. The jumps to these chains come after the
+ * operator's rules, but before a catch-all rule that acts as the default policy. Docker's rules
+ * also come before such a rule.
  *
  * @param chains the rules of each chain, without the leading {@code -A CHAIN}
- * @param strict the built-in chains whose policy is not to accept
+ * @param strict the built-in chains whose policy is not {@code ACCEPT}
  */
 record FilterTable(Map<String, List<String>> chains, List<String> strict) {
   static final String FORWARD = "SWARM4J-FORWARD";
@@ -27,35 +27,46 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
   private static final String OPERATORS = "DOCKER-USER";
   private static final String COMMENT = "-m comment --comment swarm4j -j ";
 
-  /** What published ports lead to, the engine's own among them, and the replies. */
+  /**
+   * The match expressions for traffic to published ports, including ports that the engine
+   * publishes, and for the replies.
+   */
   private static final List<String> PUBLISHED =
       List.of(
           "-o s4jb+ -m conntrack --ctstate DNAT",
           "-i s4jb+ -m conntrack --ctstate RELATED,ESTABLISHED",
           "-i s4jb+ -m conntrack --ctstate DNAT");
 
-  /** The table of nftables keeps overlays apart. */
+  /**
+   * Matches traffic between overlay bridges. iptables can accept all of it, because the nftables
+   * table isolates the overlay networks from each other.
+   */
   private static final String BRIDGED = "-i s4jb+ -o s4jb+";
 
-  /** Only at the bridge's own address: other name servers of the host stay behind its firewall. */
+  /**
+   * The match expressions for DNS queries from tasks. They match only the bridge's own address, so
+   * other DNS servers on the host stay behind the firewall.
+   */
   private static final List<String> QUERIES =
       List.of(
           "-i s4jb+ -p udp -m udp --dport 53 -m addrtype --dst-type LOCAL --limit-iface-in",
           "-i s4jb+ -p tcp -m tcp --dport 53 -m addrtype --dst-type LOCAL --limit-iface-in");
 
-  /** Where versions of the engine drop what passes from one of their bridges to another. */
+  /** The chains in which the various Docker Engine versions drop traffic between their bridges. */
   private static final List<String> ISOLATION =
       List.of("DOCKER-ISOLATION-STAGE-1", "DOCKER-INTERNAL", "DOCKER");
 
   private static final Pattern TARGET = Pattern.compile("(?:^| )-[jg] (\\S+)[^\"]*$");
 
-  /** A rule for all new connections, whatever their interface, address and port. */
+  /**
+   * Matches a rule that applies to all new connections, regardless of interface, address and port.
+   */
   private static final Pattern CATCH_ALL =
       Pattern.compile(
           "(?:(?:! -i lo|-p (?:tcp|udp)|-m (?:tcp|udp|state|conntrack)|--(?:ct)?state \\S*NEW\\S*"
               + "|-m comment --comment (?:\"[^\"]*\"|\\S+)) )*-[jg] .*");
 
-  /** Reads what {@code iptables -S} writes. */
+  /** Parses the output of {@code iptables -S}. */
   static FilterTable parse(String listing) {
     Map<String, List<String>> chains = new LinkedHashMap<>();
     List<String> strict = new ArrayList<>();
@@ -72,7 +83,10 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     return new FilterTable(chains, strict);
   }
 
-  /** What it takes for published ports and overlays; empty if all is in place. */
+  /**
+   * Returns the changes that let the traffic of published ports and overlay networks pass, or an
+   * empty list if the rules are in place.
+   */
   List<String> forwarding() {
     List<String> changes = new ArrayList<>();
     if (!filters("FORWARD") && !chains.containsKey(OPERATORS)) {
@@ -81,7 +95,8 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     List<String> others = others("FORWARD");
     List<String> own = new ArrayList<>();
     if (chains.containsKey(OPERATORS) && !others.contains("-j " + OPERATORS)) {
-      own.add("-j " + OPERATORS); // a flush has taken the engine's jump
+      // A flush has removed the engine's jump to DOCKER-USER, so jump there from the node's chain.
+      own.add("-j " + OPERATORS);
     }
     own.addAll(ending(PUBLISHED, "-j ACCEPT"));
     own.add(BRIDGED + " -j ACCEPT");
@@ -94,11 +109,15 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
         place(chain, ending(PUBLISHED, COMMENT + "RETURN"), 0, changes);
       }
     }
-    place(OPERATORS, List.of(), 0, changes); // version 0.2.0 had its rules there
+    // Remove the rules that version 0.2.0 added to DOCKER-USER.
+    place(OPERATORS, List.of(), 0, changes);
     return changes;
   }
 
-  /** What it takes for tasks to reach their name server; empty if all is in place. */
+  /**
+   * Returns the changes that let tasks reach their DNS server, or an empty list if the rules are in
+   * place.
+   */
   List<String> queries() {
     List<String> changes = new ArrayList<>();
     if (filters("INPUT")) {
@@ -108,7 +127,7 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     return changes;
   }
 
-  /** What removes all that is the node's. */
+  /** Returns the changes that remove all rules and chains of the node. */
   List<String> removal() {
     List<String> changes = new ArrayList<>();
     chains.keySet().forEach(chain -> place(chain, List.of(), 0, changes));
@@ -120,7 +139,10 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     return changes;
   }
 
-  /** A chain that accepts everything needs no rules, and is not brought into being for them. */
+  /**
+   * Returns whether a built-in chain can drop packets. A chain that accepts everything needs none
+   * of the node's rules, and should not be created just for them.
+   */
   private boolean filters(String chain) {
     return strict.contains(chain) || !rules(chain).isEmpty();
   }
@@ -140,7 +162,10 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     }
   }
 
-  /** Makes these the node's only rules in a chain of others, after so many of their rules. */
+  /**
+   * Adds the changes that make {@code own} the node's only rules in a chain that belongs to another
+   * program. The rules are inserted after the first {@code after} rules of that program.
+   */
   private void place(String chain, List<String> own, int after, List<String> changes) {
     List<String> wanted = new ArrayList<>(others(chain));
     wanted.addAll(after, own);
@@ -154,7 +179,10 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     }
   }
 
-  /** Whether a rule refuses all that gets to it, itself or by its chain. Chains have no cycles. */
+  /**
+   * Returns whether a rule drops or rejects all packets that reach it, directly or through the
+   * chain that it jumps to. The recursion terminates because iptables chains have no cycles.
+   */
   private boolean isPolicy(String rule) {
     String target = target(rule);
     return CATCH_ALL.matcher(rule).matches()
@@ -176,7 +204,10 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     return matches.stream().map(match -> match + " " + end).toList();
   }
 
-  /** The number of rules if none matches. */
+  /**
+   * Returns the index of the first matching rule at or after {@code from}, or the number of rules
+   * if none matches.
+   */
   private static int first(List<String> rules, int from, Predicate<String> wanted) {
     int index = from;
     while (index < rules.size() && !wanted.test(rules.get(index))) {
@@ -185,7 +216,7 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     return index;
   }
 
-  /** -1 if none matches. */
+  /** Returns the index of the last matching rule, or -1 if none matches. */
   private static int last(List<String> rules, Predicate<String> wanted) {
     int index = rules.size() - 1;
     while (index >= 0 && !wanted.test(rules.get(index))) {

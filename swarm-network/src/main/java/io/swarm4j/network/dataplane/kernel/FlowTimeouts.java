@@ -3,24 +3,32 @@ package io.swarm4j.network.dataplane.kernel;
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.util.List;
 
-/** How long connection tracking remembers translated connections, where its defaults do harm. */
+/**
+ * Overrides the connection tracking timeouts for translated connections where the kernel's defaults
+ * would break connections.
+ */
 final class FlowTimeouts {
   /**
-   * Seconds for which one side may be silent after the other has closed its half. The default is
-   * 60, after which an answer would not be translated back.
+   * The number of seconds for which a half-closed connection may stay silent. The kernel's default
+   * is 60, after which a late reply would no longer be translated back.
    */
   private static final int HALF_CLOSED = 86_400;
 
   /**
-   * Forgets connections to published ports soon after their end, which is the default only after
-   * two minutes. An engine deletes what it finds of a container that has ended by the addresses and
-   * ports of its clients; who has used a port again meanwhile, would be cut off.
+   * The timeouts that remove a closed connection to a published port from connection tracking after
+   * one second, instead of up to two minutes.
+   *
+   * <p>When a container exits, the Docker Engine deletes its tracked connections by client address
+   * and port. That would cut off a client that has reused its port in the meantime.
    */
   private static final String ENDED = ", time_wait : 1, close : 1";
 
   private FlowTimeouts() {}
 
-  /** The commands that add them to the table of a host, whose own connections keep theirs. */
+  /**
+   * Returns the nft commands that add the timeout policies to the host's table. The host's own
+   * connections keep their timeouts.
+   */
   static List<String> inHost() {
     String insert = "insert rule " + Family.V4.table() + " postrouting ";
     String leaving = "ip saddr @" + NatTable.HERE + " oifname != \"s4jb*\"";
@@ -36,7 +44,10 @@ final class FlowTimeouts {
     return Family.V4.add("ct timeout", name, "{ protocol tcp; l3proto ip; " + policy + " }");
   }
 
-  /** For calls of virtual addresses; leaves alone a time that the task's spec has set. */
+  /**
+   * Raises the timeout for half-closed connections in a task's namespace, where virtual addresses
+   * are translated. A value that the task's spec has changed from the default is kept.
+   */
   static void inTask(NamespaceTools task) {
     String script = "[ \"$(cat $0)\" != 60 ] || echo " + HALF_CLOSED + " > $0; true";
     task.run("sh", "-c", script, "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait");

@@ -13,15 +13,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves to programs of the host the ports on which they listen. One thread calls {@link #spare},
- * any may call {@link #held}.
+ * Keeps the data plane from taking over ports on which programs of the host already listen. Only
+ * one thread may call {@link #spare}, but any thread may call {@link #held}.
  */
 final class ForeignPorts {
   private static final Ip LOCALHOST = Ip.v4(127, 0, 0, 1);
 
   private final Supplier<HostListeners> host;
 
-  /** Published ports, without their targets, that are open everywhere but at 127.0.0.1. */
+  /**
+   * The published ports, without their targets, that a host program uses on 127.0.0.1. They are
+   * open on all other addresses.
+   */
   private final Set<PublishedPort> heldAtLocalhost = new HashSet<>();
 
   private volatile List<PublishedPort> held = List.of();
@@ -30,15 +33,16 @@ final class ForeignPorts {
     this.host = host;
   }
 
-  /** The published ports that are open nowhere. */
+  /** Returns the published ports that are not opened because a host program listens on them. */
   List<PublishedPort> held() {
     return held;
   }
 
   /**
-   * What can be had of a configuration. Looks at the host only if a port is to be opened.
+   * Returns the configuration without the published ports on which host programs listen. The host's
+   * sockets are only read if the configuration opens a new port.
    *
-   * @param present the one in force
+   * @param present the configuration that is currently applied; null if there is none
    */
   KernelConfig spare(KernelConfig wanted, @Nullable KernelConfig present) {
     ListDifference<PublishedPort> ports =
@@ -66,7 +70,11 @@ final class ForeignPorts {
     return ports.stream().filter(listeners::hold).toList();
   }
 
-  /** Leads back to the host's program; a port that is bound to an address goes first. */
+  /**
+   * Returns an entry that maps the port on 127.0.0.1 to itself, so that the host's program keeps
+   * receiving that traffic. An entry for a specific address takes precedence over an entry for all
+   * addresses.
+   */
   private static PublishedPort toLocalhost(PublishedPort port) {
     List<Target> itself = List.of(new Target(LOCALHOST, port.port()));
     return new PublishedPort(LOCALHOST, port.protocol(), port.port(), itself);

@@ -12,11 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Checks, without changing anything, that a host has what the kernel's data plane needs. */
+/**
+ * Checks that a host meets the requirements of the kernel data plane, without changing anything on
+ * the host.
+ */
 final class HostCheck {
   private static final String OLDEST_NFTABLES = "1.0.2";
 
-  // The addresses are reserved for documentation, and never put in force.
+  // These addresses are reserved for documentation. They appear only in rules that are checked and
+  // never applied.
   private static final Subnet SUBNET = Subnet.parse("192.0.2.0/24");
   private static final Ip ADDRESS = Ip.parse("192.0.2.1");
   private static final List<Ip> TASKS = List.of(Ip.parse("192.0.2.2"), Ip.parse("192.0.2.3"));
@@ -24,9 +28,10 @@ final class HostCheck {
   private HostCheck() {}
 
   /**
-   * Blocks.
+   * Checks the host's programs, privileges and nftables support. This method blocks.
    *
-   * @throws KernelException with what is missing, and the remedy
+   * @throws KernelException if a requirement is not met; the message names the requirement and the
+   *     remedy
    */
   static void require(NamespaceTools host) {
     String version;
@@ -59,7 +64,7 @@ final class HostCheck {
     }
   }
 
-  /** A host's table with an entry of each kind. */
+  /** Returns a sample host table that contains every kind of entry. */
   private static NatTable hostTable() {
     List<Target> targets = TASKS.stream().map(task -> new Target(task, 80)).toList();
     List<PublishedPort> ports = new ArrayList<>();
