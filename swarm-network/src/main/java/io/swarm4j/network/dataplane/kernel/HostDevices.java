@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the bridges and VXLAN devices of a host. Blocks. */
+/** Reads and configures the bridges and VXLAN devices of a host. All methods block. */
 final class HostDevices {
   private static final int DEFAULT_MTU = 1500;
 
@@ -29,12 +29,18 @@ final class HostDevices {
     this.node = node;
   }
 
-  /** Counts from the next {@link #replace} on. */
+  /**
+   * Sets the source address of VXLAN packets. Existing devices keep the old address until the next
+   * {@link #replace}.
+   */
   void sendFrom(Ip address) {
     node = address;
   }
 
-  /** Puts those of overlays in the place of whatever there is of ours. */
+  /**
+   * Makes the swarm's devices on the host match the given overlay networks, whatever their current
+   * state. Devices that are already correct are kept.
+   */
   void replace(List<Overlay> overlays, int port) {
     Map<String, Link> present = host.links().ours();
     List<String> ip = new ArrayList<>();
@@ -69,7 +75,10 @@ final class HostDevices {
     }
   }
 
-  /** An earlier swarm may have left the device with its own port, or the node has moved since. */
+  /**
+   * Returns whether an existing VXLAN device has the right UDP port and source address. An earlier
+   * swarm may have left the device with another port, or the node's address may have changed.
+   */
   private boolean fits(String vxlan, int port) {
     return host.lines("ip", "-d", "link", "show", "dev", vxlan).stream()
         .anyMatch(
@@ -78,7 +87,10 @@ final class HostDevices {
                     && after(words, "local", "").equals(node.toString()));
   }
 
-  /** Makes and changes them; what has gone is left to {@link #removeGone}. */
+  /**
+   * Creates and updates devices to get from one list of overlay networks to another. {@link
+   * #removeGone} deletes the devices that are no longer needed.
+   */
   void change(List<Overlay> before, List<Overlay> after, int port) {
     Map<Integer, Overlay> old = byVni(before);
     for (Overlay overlay : after) {
@@ -100,8 +112,9 @@ final class HostDevices {
   }
 
   /**
-   * A task on several networks sends its replies through the gateway of any of them, and the host
-   * calls published ports from 127.0.0.1.
+   * Enables loose reverse path filtering and the routing of loopback addresses on an overlay's
+   * bridge. A task on several networks may reply through any of its gateways, and the host connects
+   * to published ports from 127.0.0.1.
    */
   private void loosenRouting(Overlay overlay) {
     String settings = "/proc/sys/net/ipv4/conf/" + overlay.bridge();
@@ -109,7 +122,10 @@ final class HostDevices {
     host.run("sh", "-c", script);
   }
 
-  /** Also where the host gives no interface IPv6 unasked. */
+  /**
+   * Adds the IPv6 address to the overlay's bridge, if the overlay has one. IPv6 is enabled
+   * explicitly, because the host may disable it on new interfaces.
+   */
   private void giveIpv6(Overlay overlay) {
     if (overlay.ipv6() != null) {
       for (String device : List.of(overlay.bridge(), overlay.vxlan())) {
@@ -135,12 +151,14 @@ final class HostDevices {
     return byVni;
   }
 
-  /** Whether we have made a device of that name. */
+  /** Returns whether the name is that of a bridge or VXLAN device of the swarm. */
   static boolean isOurs(String name) {
     return name.matches("s4j[bx]\\d+");
   }
 
-  /** The interfaces that are not ours, with their addresses. */
+  /**
+   * Returns the IPv4 addresses of each interface, except for the swarm's bridges and VXLAN devices.
+   */
   Map<String, List<Ip>> interfaces() {
     Map<String, List<Ip>> found = new TreeMap<>();
     for (String[] words : host.lines("ip", "-o", "-4", "addr", "show")) {
@@ -152,7 +170,10 @@ final class HostDevices {
     return found;
   }
 
-  /** What fits through the network between the nodes, once it is wrapped. */
+  /**
+   * Returns the MTU of overlay networks, which is the MTU of the interface with the node's address
+   * minus the VXLAN overhead.
+   */
   int mtu() {
     String listing = host.run("ip", "-o", "addr", "show", "to", node + "/32");
     String[] words = listing.split("\\s+");
@@ -167,7 +188,10 @@ final class HostDevices {
     return Math.min(outer, 65_535) - OverlayDevices.OVERHEAD;
   }
 
-  /** Who is where, as far as the device knows completely. */
+  /**
+   * Returns the remote endpoints for which the overlay's VXLAN device has both a neighbor entry and
+   * a forwarding entry.
+   */
   private List<Remote> remotes(Overlay overlay) {
     Map<String, String> nodes = new TreeMap<>();
     for (String[] words : host.lines("bridge", "fdb", "show", "dev", overlay.vxlan())) {
@@ -208,7 +232,10 @@ final class HostDevices {
     host.bridge(changes.bridge());
   }
 
-  /** What differs from the overlays that are meant to be there. */
+  /**
+   * Returns the differences between the host's devices and the devices that the given overlay
+   * networks need.
+   */
   List<Difference> differences(List<Overlay> overlays) {
     List<Difference> found = new ArrayList<>();
     Map<String, Link> present = host.links().ours();
@@ -238,7 +265,10 @@ final class HostDevices {
     return found;
   }
 
-  /** Whether each overlay has its bridge, with its VXLAN device on it. */
+  /**
+   * Returns whether the VXLAN device of every overlay network exists and is attached to the
+   * network's bridge.
+   */
   boolean areJoined(List<Overlay> overlays) {
     Map<String, Link> present = host.links().ours();
     return overlays.stream()
@@ -249,7 +279,7 @@ final class HostDevices {
             });
   }
 
-  /** Removes all that are ours. */
+  /** Removes all bridges and VXLAN devices of the swarm. */
   void removeAll() {
     host.ip(
         host.links().ours().keySet().stream()

@@ -9,12 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the rules that overlays need in the iptables of a host, where a packet that is dropped
- * stays so whatever a table of ours says. {@link FilterTable} tells which, and where. Blocks.
+ * Maintains the iptables rules that overlay networks need on a host. A packet that iptables drops
+ * stays dropped, whatever the swarm's nftables tables say. {@link FilterTable} computes the rules
+ * and their positions. All methods block.
  *
- * <p>A Docker Engine drops what is forwarded to containers, and from bridges on which it has none.
- * One that makes its firewall by nftables is told by the options of its networks instead. A
- * firewall such as ufw drops what containers ask the name server on their bridge.
+ * <p>A Docker Engine drops packets that are forwarded to containers, and packets from bridges on
+ * which it has no containers. An engine with the nftables back end is configured through the
+ * options of its networks instead. A firewall such as ufw drops the queries that containers send to
+ * the DNS server on their bridge.
  */
 final class HostFirewall {
   private static final Logger log = LoggerFactory.getLogger(HostFirewall.class);
@@ -26,7 +28,9 @@ final class HostFirewall {
     this.host = host;
   }
 
-  /** Puts the rules in their places; returns whether any was missing or elsewhere. */
+  /**
+   * Adds or repositions the node's iptables rules, and returns whether any rule had to be changed.
+   */
   boolean open() {
     boolean changed = false;
     for (Map.Entry<String, FilterTable> table : tables().entrySet()) {
@@ -36,7 +40,10 @@ final class HostFirewall {
     return changed;
   }
 
-  /** What keeps published ports from answering, or the operator's rules from counting. */
+  /**
+   * Returns a difference for each iptables back end whose forwarding rules are missing or
+   * misplaced. Such rules can block published ports or bypass the operator's rules.
+   */
   List<Difference> differences() {
     List<Difference> found = new ArrayList<>();
     tables()
@@ -54,7 +61,10 @@ final class HostFirewall {
     tables().forEach((program, table) -> change(program, table.removal()));
   }
 
-  /** By the program that changes them. */
+  /**
+   * Reads the filter table of each iptables back end. The result is keyed by the name of the back
+   * end's program.
+   */
   private Map<String, FilterTable> tables() {
     Map<String, FilterTable> tables = new LinkedHashMap<>();
     for (String program : backEnds()) {
@@ -68,8 +78,9 @@ final class HostFirewall {
   }
 
   /**
-   * The program of each back end of iptables: a packet has to pass both. The legacy one is not
-   * asked unless it is in use, because that would bring its table into being.
+   * Returns the program of each iptables back end in use, because a packet must pass all of them.
+   * The legacy back end is included only if its filter table exists, since listing that table would
+   * create it.
    */
   private List<String> backEnds() {
     hasBothBackEnds =
@@ -88,7 +99,11 @@ final class HostFirewall {
     }
   }
 
-  /** In one step. It fails if others have changed the table since: the next check tries again. */
+  /**
+   * Applies the changes atomically, and returns whether anything was changed. The update fails if
+   * another program has modified the table since it was read, in which case the next check tries
+   * again.
+   */
   private boolean change(String program, List<String> changes) {
     if (changes.isEmpty()) {
       return false;

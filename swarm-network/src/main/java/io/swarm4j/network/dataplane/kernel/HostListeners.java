@@ -8,10 +8,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports on which programs of a host listen: a published port that is one of them is left to its
- * program, whose clients would else be led elsewhere without a word.
+ * The sockets on which programs listen in a network namespace. The data plane does not open a
+ * published port that a host program uses, because that would silently divert the program's
+ * clients.
  *
- * @param sockets what is listened on
+ * @param sockets the listening TCP sockets and the unconnected UDP sockets
  */
 record HostListeners(Set<Socket> sockets) {
   private static final String LISTENING = "0A";
@@ -25,12 +26,13 @@ record HostListeners(Set<Socket> sockets) {
   /**
    * A listening socket.
    *
-   * @param address its only IPv4 address; null for all
+   * @param address the IPv4 address to which the socket is bound; null for the wildcard address
    */
   record Socket(Protocol protocol, @Nullable Ip address, int port) {}
 
   /**
-   * Reads {@code /proc/net/tcp}, {@code tcp6}, {@code udp} and {@code udp6}, one after the other.
+   * Parses the concatenated contents of {@code /proc/net/tcp}, {@code tcp6}, {@code udp} and {@code
+   * udp6}.
    */
   static HostListeners parse(String tables) {
     Set<Socket> found = new HashSet<>();
@@ -64,14 +66,21 @@ record HostListeners(Set<Socket> sockets) {
     }
   }
 
-  /** Those that are not on one of these addresses, where the swarm itself answers. */
+  /**
+   * Returns a copy without the sockets that are bound to one of the given addresses, on which the
+   * swarm itself listens.
+   */
   HostListeners awayFrom(Set<Ip> addresses) {
     Set<Socket> others = new HashSet<>(sockets);
     others.removeIf(socket -> socket.address() != null && addresses.contains(socket.address()));
     return new HostListeners(others);
   }
 
-  /** Whether a program gets what a published port would; what is on 127.x alone it does not. */
+  /**
+   * Returns whether a program listens on an address and port that the published port would take
+   * over. A socket that is bound to a loopback address does not conflict with a port that is
+   * published on all addresses.
+   */
   boolean hold(PublishedPort port) {
     for (Socket socket : sockets) {
       if (socket.port() == port.port() && socket.protocol() == port.protocol()) {

@@ -15,26 +15,35 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Keeps the routes to overlays in a routing table of their own, so that the host's own traffic to
- * the same addresses takes the host's routes. Blocks.
+ * Maintains the routes to overlay networks in a separate routing table, so that the host's own
+ * traffic to the same addresses keeps using the host's routes. All methods block.
  *
- * <p>The table is used for packets that {@link Steering} has marked, for those from the node's
- * address on an overlay, and last for those to which the host has no route at all.
+ * <p>The table applies to packets that {@link Steering} has marked, to packets from the node's
+ * address on an overlay, and, as a last resort, to packets for which the host has no route.
  */
 final class HostRouting {
   private static final String TABLE = "5344";
 
-  /** Before the host's main table, and the rules of most VPNs. */
+  /**
+   * The start of the routing rules that take precedence over the host's main table and over the
+   * rules of most VPNs.
+   */
   private static final String FIRST = "pref 100 from ";
 
-  /** A packet needs some route before it can be marked, and its source one to pass rp_filter. */
+  /**
+   * The routing rule that uses the overlay routes as a last resort. A packet needs some route
+   * before it can be marked, and its source address needs a route to pass {@code rp_filter}.
+   */
   private static final String LAST = "pref 40000 from all";
 
   private static final String LISTING =
       "ip $0 rule show table $1; ip $0 route show table main proto kernel | sed 's/^/main /';"
           + " ip $0 route show table $1 2> /dev/null | sed 's/^/own /'";
 
-  /** The same entries from one process instead of six, in a form that is only compared. */
+  /**
+   * The {@code ip} batch that lists the same rules and routes as {@link #LISTING}, with one process
+   * instead of six. Its output is only compared with earlier output, never parsed.
+   */
   private static final String GLANCE =
       "rule show table "
           + TABLE
@@ -44,20 +53,29 @@ final class HostRouting {
 
   private final NamespaceTools host;
 
-  /** What was wanted and what a glance showed, when the two last agreed. */
+  /**
+   * The desired entries and the output of {@link #GLANCE} at the last time when the kernel was
+   * found to be correct, for each address family.
+   */
   private final Map<Family, String> agreed = new EnumMap<>(Family.class);
 
   HostRouting(NamespaceTools host) {
     this.host = host;
   }
 
-  /** Makes rules and routes those of these overlays; returns whether they were others. */
+  /**
+   * Makes the routing rules and routes match the given overlay networks, and returns whether
+   * anything had to be changed.
+   */
   boolean put(List<Overlay> overlays) {
     boolean changed = put(Family.V4, overlays);
     return hasIpv6(overlays) ? put(Family.V6, overlays) || changed : changed;
   }
 
-  /** The same at less cost where nothing has changed since the last call. */
+  /**
+   * Restores the routing rules and routes like {@link #put}, but is cheaper if nothing has changed
+   * since the last call. Returns whether anything had to be changed.
+   */
   boolean restore(List<Overlay> overlays) {
     boolean changed = restore(Family.V4, overlays);
     return hasIpv6(overlays) ? restore(Family.V6, overlays) || changed : changed;
@@ -80,9 +98,13 @@ final class HostRouting {
     return false;
   }
 
-  /** Turns those of some overlays into those of others. */
+  /**
+   * Updates the routing rules and routes if the overlay networks {@code after} need other entries
+   * than {@code before}.
+   */
   void change(List<Overlay> before, List<Overlay> after) {
-    // A bridge that gets another address of one family loses its routes of both.
+    // Restore both families, because a bridge loses all of its routes when its address of either
+    // family changes.
     if (Stream.of(Family.values()).anyMatch(of -> !wanted(of, before).equals(wanted(of, after)))) {
       put(Family.V4, after);
       if (hasIpv6(before) || hasIpv6(after)) {
@@ -96,11 +118,14 @@ final class HostRouting {
     try {
       put(Family.V6, List.of());
     } catch (KernelException noIpv6) {
-      // then there is nothing of it
+      // The host does not support IPv6, so there are no IPv6 routes to remove.
     }
   }
 
-  /** What differs from what these overlays need. */
+  /**
+   * Returns the differences between the host's routing rules and routes and those that the given
+   * overlay networks need.
+   */
   List<Difference> differences(List<Overlay> overlays) {
     List<Difference> found = new ArrayList<>();
     for (Family family : hasIpv6(overlays) ? List.of(Family.values()) : List.of(Family.V4)) {
@@ -116,13 +141,18 @@ final class HostRouting {
     return overlays.stream().anyMatch(overlay -> overlay.ipv6() != null);
   }
 
-  /** What is new comes first: traffic continues while a route moves out of the main table. */
+  /**
+   * Makes the rules and routes of one address family match the overlay networks, and returns
+   * whether anything changed. New entries are added before old entries are deleted, so traffic
+   * continues while a route moves out of the main table.
+   */
   private boolean put(Family family, List<Overlay> overlays) {
     Set<String> wanted = wanted(family, overlays);
     Set<String> present = present(family);
     List<String> commands = new ArrayList<>();
     for (String entry : without(wanted, present)) {
-      // systemd-networkd deletes the rules of others, unless they are the kernel's.
+      // Declare the rule as the kernel's, because systemd-networkd deletes all other rules that it
+      // did not create.
       commands.add(
           entry.startsWith("rule")
               ? entry.replaceFirst(" ", " add ") + " protocol kernel"
@@ -133,7 +163,10 @@ final class HostRouting {
     return !commands.isEmpty();
   }
 
-  /** Rules and routes in the words of {@code ip}, without a verb. */
+  /**
+   * Returns the desired rules and routes as {@code ip} commands without the verb, such as {@code
+   * add} or {@code del}.
+   */
   private static Set<String> wanted(Family family, List<Overlay> overlays) {
     Set<String> entries = new TreeSet<>();
     for (Overlay overlay : overlays) {
@@ -144,14 +177,19 @@ final class HostRouting {
         entries.add(rule(FIRST + "all fwmark " + Steering.BIT + "/" + Steering.BIT));
         entries.add(rule(LAST));
         if (family == Family.V4) {
-          entries.add(rule(FIRST + "127.0.0.0/8")); // the host's calls of its published ports
+          // This rule routes the host's own connections to its published ports.
+          entries.add(rule(FIRST + "127.0.0.0/8"));
         }
       }
     }
     return entries;
   }
 
-  /** With the routes that the main table has to bridges which others made or configured. */
+  /**
+   * Returns the swarm's rules and routes that exist in the kernel. The result includes routes to
+   * the swarm's bridges in the main table, which appear when another program has created or
+   * configured a bridge.
+   */
   private Set<String> present(Family family) {
     Set<String> entries = new TreeSet<>();
     for (String[] words : host.lines("sh", "-c", LISTING, option(family), TABLE)) {

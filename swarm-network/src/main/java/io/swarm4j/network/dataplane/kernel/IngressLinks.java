@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The interfaces on the ingress network of the tasks of scopes. Such an interface takes calls from
- * nodes and routers, and makes none: a table in the task's namespace sees to that, and is there
- * before the interface. Blocks.
+ * Manages the ingress network interfaces of the tasks in named scopes. Such an interface accepts
+ * connections from nodes and routers, but cannot open any. An nftables table in the task's
+ * namespace enforces this, and is installed before the interface is created. All methods block.
  *
- * <p>The node makes them, not the engine. An engine would tell the containers of one network each
- * other's names, and let any of them claim a name by its host name.
+ * <p>The node creates these interfaces instead of the Docker Engine. The engine would let all
+ * containers on the network resolve each other's names, and would let any container claim a name
+ * through its host name.
  */
 final class IngressLinks {
   private static final String DEVICE = "ingress0";
@@ -31,7 +32,10 @@ final class IngressLinks {
     this.devices = devices;
   }
 
-  /** Turns those that are in force into those of a configuration. */
+  /**
+   * Creates, updates and removes ingress interfaces to get from the applied isolation settings to
+   * those of {@code config}.
+   */
   void change(Isolation before, KernelConfig config) {
     Isolation after = config.isolation();
     before
@@ -57,14 +61,18 @@ final class IngressLinks {
   private void put(NetworkNamespace namespace, Ip address, boolean known, KernelConfig config) {
     NamespaceTools task = new NamespaceTools(namespace, host.commands());
     task.nft(guard(config.isolation().callers()));
-    if (!known && !isThere(task, address)) { // a previous incarnation of the node may have made it
+    // The interface may be left from before a restart of the node.
+    if (!known && !isThere(task, address)) {
       config.overlays().stream()
           .filter(overlay -> overlay.subnet().contains(address))
           .forEach(ingress -> create(task, address, ingress));
     }
   }
 
-  /** The commands that make a task's table anew. */
+  /**
+   * Returns the nft commands that recreate the table in a task's namespace. The table admits only
+   * packets from {@code callers}, and lets only replies leave through the ingress interface.
+   */
   static List<String> guard(List<Ip> callers) {
     String addresses = callers.stream().map(Ip::toString).collect(Collectors.joining(", "));
     String in = "add rule " + TABLE + " incoming iifname \"" + DEVICE + "\" ";
@@ -89,7 +97,9 @@ final class IngressLinks {
   }
 
   private void create(NamespaceTools task, Ip address, Overlay ingress) {
-    remove(address); // the kernel takes its time with that of a task that has ended
+    // The interface of an exited task with this address may still exist, because the kernel deletes
+    // it with a delay.
+    remove(address);
     String mtu = " mtu " + ingress.mtu(devices.mtu());
     String end = hostEnd(address);
     String peer = DEVICE + mtu + " address " + OverlayDevices.linkAddress(address);
@@ -116,7 +126,10 @@ final class IngressLinks {
     return String.format(Locale.ROOT, "s4jv%08x", (int) address.lo());
   }
 
-  /** What differs from those that are meant to be there. */
+  /**
+   * Returns the differences between the tasks' actual ingress interfaces and filter tables and the
+   * desired ones.
+   */
   List<Difference> differences(Isolation isolation) {
     List<Difference> found = new ArrayList<>();
     isolation
@@ -125,7 +138,7 @@ final class IngressLinks {
             (task, address) -> {
               List<Difference> ofTask = new ArrayList<>();
               TaskNamespaces.unlessGone(task, () -> compare(task, address, isolation, ofTask));
-              if (task.exists()) { // else it has ended, perhaps while it was looked at
+              if (task.exists()) { // Ignore a task that has exited, possibly during the check.
                 found.addAll(ofTask);
               }
             });

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes what a host's kernel encrypts for overlays. Blocks; not thread-safe. */
+/**
+ * Reads and configures the IPsec states and policies that encrypt overlay networks on a host. All
+ * methods block, and this class is not thread-safe.
+ */
 final class Ipsec {
   private static final Pattern SPI = Pattern.compile("\\bspi (0x[0-9a-f]{8})\\b");
   private static final Pattern STATE =
@@ -26,7 +29,10 @@ final class Ipsec {
     this.commands = commands;
   }
 
-  /** Why this host can not encrypt overlays; empty if it can. */
+  /**
+   * Tests whether the kernel supports ESP with AES-GCM. Returns the error message if it does not,
+   * or an empty string if it does.
+   */
   String obstacle() {
     try {
       ip(
@@ -44,8 +50,9 @@ final class Ipsec {
   }
 
   /**
-   * Begins what the new configuration asks for; what the old one does continues, so that no packet
-   * leaves unencrypted and none is lost that another node sends by the old keys.
+   * Adds the states, policies and packet marks of the new configuration. The old states and marks
+   * stay until {@link #end}, so that no packet leaves unencrypted and packets encrypted with old
+   * keys can still be received.
    */
   void begin(Encryption before, Encryption after, EncryptionTable table, EncryptionTable next) {
     List<String> changes = new ArrayList<>();
@@ -69,7 +76,7 @@ final class Ipsec {
     }
   }
 
-  /** Ends what the new configuration does not ask for. */
+  /** Removes the states, policies and packet marks that the new configuration no longer needs. */
   void end(Encryption before, Encryption after, EncryptionTable table, EncryptionTable next) {
     if (!table.with(next).equals(next)) {
       nft(next);
@@ -84,13 +91,17 @@ final class Ipsec {
     ip(changes);
   }
 
-  /** Puts it in the place of whatever there is of ours; what is right already stays in use. */
+  /**
+   * Makes the swarm's IPsec configuration match {@code wanted}, whatever its current state.
+   * Security associations that are already correct stay in use.
+   */
   void replace(Encryption wanted, EncryptionTable table) {
     if (wanted.equals(Encryption.NONE)) {
       remove();
       return;
     }
-    // The number of an association follows from its secret, so that the same number is the same.
+    // The SPI is derived from the secret, so an existing association with a desired SPI already has
+    // the right key.
     Map<String, String> present = new TreeMap<>();
     sentByAssociation()
         .keySet()
@@ -101,13 +112,14 @@ final class Ipsec {
   }
 
   /**
-   * Makes the associations anew that have used up half of their 2^32 packets, after which they
-   * would send no more. New keys come long before that, unless no manager leads.
+   * Recreates the security associations that have sent half of their limit of 2^32 packets, at
+   * which they would stop sending. Key rotation normally replaces them much earlier, unless the
+   * swarm has no leader.
    *
-   * <p>The receiver need not know: it keeps no window of numbers. And Linux derives the nonces of
-   * each association from a random value of its own, so that they do not repeat.
+   * <p>The receiver does not need to know, because it keeps no replay window. Nonces do not repeat,
+   * because Linux derives them from a new random value for each association.
    *
-   * @return how many there were
+   * @return the number of associations that were recreated
    */
   int renewWorn(Encryption inForce) {
     if (inForce.equals(Encryption.NONE)) {
@@ -127,7 +139,10 @@ final class Ipsec {
     return changes.size() / 2;
   }
 
-  /** How many packets each of our associations has sent, by the words that identify it. */
+  /**
+   * Returns the number of packets that each of the swarm's security associations has sent, keyed by
+   * the {@code ip xfrm state} arguments that identify the association.
+   */
   private Map<String, Long> sentByAssociation() {
     Map<String, Long> sent = new TreeMap<>();
     STATE
@@ -137,7 +152,10 @@ final class Ipsec {
     return sent;
   }
 
-  /** Removes all that is ours, if the host has anything of the kind. */
+  /**
+   * Removes the swarm's IPsec policies and states, and the table that marks packets. A host without
+   * IPsec support is not an error.
+   */
   void remove() {
     nft(new EncryptionTable(Set.of(), 0));
     for (String all :
@@ -152,7 +170,10 @@ final class Ipsec {
     }
   }
 
-  /** What differs from what is meant to be in force. */
+  /**
+   * Returns a difference for each desired IPsec state, policy or packet mark that is missing in the
+   * kernel.
+   */
   List<Difference> differences(Encryption intended, EncryptionTable table) {
     List<Difference> found = new ArrayList<>();
     if (!intended.equals(Encryption.NONE)) {
@@ -164,19 +185,23 @@ final class Ipsec {
             commands.run(
                 namespace.command("nft", "-n", "list", "table", "ip", EncryptionTable.NAME), "");
       } catch (KernelException absent) {
-        // all of them are missing
+        // The table does not exist, so all marks are reported as missing.
       }
       Set<String> marked = new HashSet<>();
       NftListing.read(listing).values().forEach(set -> marked.addAll(set.keySet()));
       table.networks().stream()
           .filter(vni -> !marked.contains(vni))
-          .filter(vni -> !marked.contains(Long.decode(vni).toString())) // as older nft lists it
+          // Older versions of nft list the identifier in decimal.
+          .filter(vni -> !marked.contains(Long.decode(vni).toString()))
           .forEach(vni -> found.add(new Difference("IPsec mark of network " + vni, "set", "")));
     }
     return found;
   }
 
-  /** Each has a number of its own, by which it is found again. */
+  /**
+   * Adds a difference for each desired state or policy whose SPI does not appear in the kernel's
+   * listing.
+   */
   private static void compare(
       String what, Iterable<String> intended, String listing, List<Difference> found) {
     Set<String> present = new HashSet<>();

@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Works out what confines the tasks of scopes on one node. Not thread-safe. */
+/**
+ * Computes the settings that isolate the tasks of named scopes on one node. This class is not
+ * thread-safe.
+ */
 final class IsolationPlanner {
   private final NodeId node;
   private final Map<ServiceId, Service> routers = new TreeMap<>();
@@ -43,7 +46,10 @@ final class IsolationPlanner {
     state.services().forEach(this::note);
   }
 
-  /** Follows the state; whether anything has changed that overlays and services do not show. */
+  /**
+   * Updates the set of router services from the given changes. Returns whether a router or a node's
+   * addresses have changed, which the tracking of overlays and services would not detect.
+   */
   boolean apply(List<Change> changes) {
     boolean changed = false;
     for (Change change : changes) {
@@ -72,10 +78,10 @@ final class IsolationPlanner {
   }
 
   /**
-   * The whole of it.
+   * Computes the complete isolation settings of the node.
    *
-   * @param namespaces of the tasks that run here
-   * @param mesh the ports that are open on all addresses of all nodes
+   * @param namespaces the network namespace of each task that runs on this node
+   * @param mesh supplies the ports that are published on all addresses of all nodes
    */
   Isolation isolation(
       State state, Map<TaskId, NetworkNamespace> namespaces, Supplier<List<PublishedPort>> mesh) {
@@ -172,8 +178,9 @@ final class IsolationPlanner {
   }
 
   /**
-   * Where a task of a scope has its default route, and where the published ports of its own node
-   * lead; null if all of its networks are internal.
+   * Returns the attachment that carries the default route of a task in a named scope, or null if
+   * the task has only internal networks besides the ingress network. Published ports on the task's
+   * own node also forward to this attachment.
    */
   static @Nullable Attachment wayOut(State state, Task task) {
     for (Attachment attachment : task.attachments()) {

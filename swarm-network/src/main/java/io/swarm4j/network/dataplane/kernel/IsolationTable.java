@@ -11,14 +11,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The nftables table of a host that confines what comes from the overlays of scopes. It tells them
- * by their bridges, whatever the source address. Its rules are the same for any number of scopes,
- * and a host without such an overlay does not have it.
+ * The nftables table on a host that restricts the traffic from the overlay networks of named
+ * scopes. It identifies that traffic by the incoming bridge, regardless of the source address. The
+ * rules do not grow with the number of scopes, and a host without such a network does not have the
+ * table.
  *
- * <p>{@link NatTable} keeps all overlays apart from each other; {@link IngressLinks} guards the one
- * that scopes share.
+ * <p>{@link NatTable} isolates all overlay networks from each other. {@link IngressLinks} protects
+ * the ingress network, which the scopes share.
  *
- * @param port the UDP port of overlays
+ * @param port the UDP port of VXLAN
  */
 record IsolationTable(Isolation isolation, int port) {
   static final String NAME = "swarm4j_scopes";
@@ -30,12 +31,15 @@ record IsolationTable(Isolation isolation, int port) {
       "meta l4proto { tcp, udp } th dport 53 fib daddr . iif type local accept";
   private static final String TO_ROUTER = "meta nfproto ipv4 meta l4proto . th dport @routers";
 
-  /** Behind connection tracking, and before all translations. */
+  /** The hook priority that runs after connection tracking and before all address translation. */
   private static final int BEFORE_NAT = -110;
 
   /**
-   * A call of any node at a port of the routing mesh is marked, so that this node translates it. It
-   * must not travel to the node that was called: a program of that host may hold the port there.
+   * The rules for new connections from a named scope to the address of a node. Only DNS queries and
+   * the ports of routers and of the routing mesh are allowed.
+   *
+   * <p>A connection to a port of the routing mesh is marked, so that this node translates it. It
+   * must not travel to the addressed node, where a host program may be using the port.
    */
   private static final List<String> CALLS =
       List.of(
@@ -49,8 +53,9 @@ record IsolationTable(Isolation isolation, int port) {
           ANSWER, QUERY, "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept", "drop");
 
   /**
-   * VXLAN may leave for no address: nodes take it at all of theirs, also at translated ones that
-   * the swarm does not know. The last addresses are those of the clouds' metadata services.
+   * Returns the rules for forwarded packets from a named scope. VXLAN packets are dropped for all
+   * destinations, because nodes accept them at any of their addresses, including NAT addresses that
+   * the swarm does not know. The last two rules block the metadata services of cloud providers.
    */
   private List<String> leaving() {
     return List.of(
@@ -71,7 +76,10 @@ record IsolationTable(Isolation isolation, int port) {
     return isolation.overlays().isEmpty();
   }
 
-  /** The same with the overlays of another one, too. */
+  /**
+   * Returns a table that also restricts the overlay networks of {@code other}. Returns {@code
+   * other} itself if this table is empty.
+   */
   IsolationTable withOverlaysOf(IsolationTable other) {
     if (isEmpty()) {
       return other;
@@ -83,12 +91,14 @@ record IsolationTable(Isolation isolation, int port) {
     return new IsolationTable(isolation.withOverlays(all), port);
   }
 
-  /** The commands that remove it, whether it is there or not. */
+  /**
+   * Returns the nft commands that delete the table. They also succeed if the table does not exist.
+   */
   static List<String> removal() {
     return List.of("add table " + TABLE, "delete table " + TABLE);
   }
 
-  /** The commands that put it in the place of whatever there is under its name. */
+  /** Returns the nft commands that replace any existing table of this name with this table. */
   List<String> create() {
     List<String> commands = new ArrayList<>(removal());
     commands.add("table " + TABLE + " { comment \"made by swarm4j\"; }");
@@ -134,12 +144,14 @@ record IsolationTable(Isolation isolation, int port) {
     }
   }
 
-  /** The commands that turn this table into another. */
+  /** Returns the nft commands that turn this table into {@code next}. */
   List<String> changesTo(IsolationTable next) {
     if (next.isEmpty()) {
       return isEmpty() ? List.of() : removal();
     } else if (isEmpty() || !isolation.engines().equals(next.isolation.engines())) {
-      return next.create(); // nft may refuse a range in the step that deletes one within it
+      // Recreate the table, because nft may reject a range in the transaction that deletes a range
+      // contained in it.
+      return next.create();
     }
     List<String> commands = new ArrayList<>();
     if (!equals(next)) {
@@ -155,7 +167,7 @@ record IsolationTable(Isolation isolation, int port) {
     return commands;
   }
 
-  /** By set, as nft lists them. */
+  /** Returns the desired elements of each set, formatted as nft lists them. */
   private Map<String, List<String>> elements() {
     List<Ip> nodes = isolation.nodes();
     return new TreeMap<>(
@@ -180,7 +192,9 @@ record IsolationTable(Isolation isolation, int port) {
     return ports.stream().map(NatTable::key).distinct().toList();
   }
 
-  /** What differs in the table that a host has. */
+  /**
+   * Returns the differences between the sets of this table and the sets that the host actually has.
+   */
   List<Difference> differences(NamespaceTools host) {
     List<Difference> found = new ArrayList<>();
     if (!isEmpty()) {

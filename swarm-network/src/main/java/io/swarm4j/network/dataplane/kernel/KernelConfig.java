@@ -12,17 +12,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the kernel of one node shall do: the whole, not a change.
+ * The complete desired network configuration of one node's kernel.
  *
- * @param revision orders configurations; a plane never goes back to a lower one
- * @param overlays the networks that a task of this node is attached to
+ * <p>{@code KernelPlanner} computes a configuration from the swarm's state, and {@link KernelPlane}
+ * applies it. A configuration is immutable, so any thread may use it. It describes the whole state
+ * instead of a change, which lets the plane recover from a failure by applying it again. In return,
+ * the plane must compare consecutive configurations to find what changed.
+ *
+ * @param revision the revision of the state; a plane never goes back to a lower revision
+ * @param overlays the overlay networks on which this node has an address
  * @param published the published ports that are open on this node
- * @param tasksHere IPv4 addresses of the tasks that run on this node
- * @param tasks the tasks of this node that reach services by virtual addresses
- * @param keys from which the encryption of overlays is derived, the newest last
- * @param port UDP port of overlays; 0 for the one that the plane was built with
- * @param called ports of containers on overlays that programs of the host call
- * @param isolation what confines the tasks of scopes
+ * @param tasksHere the IPv4 overlay addresses that are located on this node
+ * @param tasks the tasks on this node that reach services through virtual addresses
+ * @param keys the keys from which the encryption of overlay networks is derived, with the newest
+ *     last
+ * @param port the UDP port of VXLAN; 0 for the port that the plane was built with
+ * @param called the container ports on overlay networks to which programs of the host connect
+ * @param isolation the settings that isolate the tasks of named scopes
  */
 public record KernelConfig(
     long revision,
@@ -35,7 +41,7 @@ public record KernelConfig(
     Set<Target> called,
     Isolation isolation) {
 
-  /** Copies all. */
+  /** Creates an instance with immutable copies of the collections. */
   public KernelConfig {
     overlays = List.copyOf(overlays);
     published = List.copyOf(published);
@@ -45,7 +51,7 @@ public record KernelConfig(
     called = Set.copyOf(called);
   }
 
-  /** One without tasks of scopes. */
+  /** Creates a configuration for a node that runs no tasks of named scopes. */
   public KernelConfig(
       long revision,
       List<Overlay> overlays,
@@ -58,7 +64,10 @@ public record KernelConfig(
     this(revision, overlays, published, tasksHere, tasks, keys, port, called, Isolation.NONE);
   }
 
-  /** One in which the host calls no container. */
+  /**
+   * Creates a configuration without named scopes, in which no program of the host connects to a
+   * container.
+   */
   public KernelConfig(
       long revision,
       List<Overlay> overlays,
@@ -70,7 +79,7 @@ public record KernelConfig(
     this(revision, overlays, published, tasksHere, tasks, keys, port, Set.of());
   }
 
-  /** With the port that the plane was built with. */
+  /** Creates a configuration that uses the VXLAN port that the plane was built with. */
   public KernelConfig(
       long revision,
       List<Overlay> overlays,
@@ -81,7 +90,7 @@ public record KernelConfig(
     this(revision, overlays, published, tasksHere, tasks, keys, 0);
   }
 
-  /** Without any encryption. */
+  /** Creates a configuration without encryption keys. */
   public KernelConfig(
       long revision,
       List<Overlay> overlays,
@@ -92,8 +101,9 @@ public record KernelConfig(
   }
 
   /**
-   * What of this is not in another configuration, so that a change costs no more than what it
-   * concerns. Overlays and tasks are left as they are.
+   * Returns a copy without the published ports and local addresses that {@code other} also has.
+   * This keeps the cost of an update proportional to the change. All other components are
+   * unchanged.
    */
   KernelConfig without(KernelConfig other) {
     return new KernelConfig(
@@ -112,33 +122,36 @@ public record KernelConfig(
         isolation);
   }
 
-  /** The same with other published ports. */
+  /** Returns a copy with the given published ports. */
   KernelConfig withPublished(List<PublishedPort> ports) {
     return new KernelConfig(
         revision, overlays, ports, tasksHere, tasks, keys, port, called, isolation);
   }
 
-  /** The same with other tasks. */
+  /** Returns a copy with the given tasks. */
   KernelConfig withTasks(List<LocalTask> others) {
     return new KernelConfig(
         revision, overlays, published, tasksHere, others, keys, port, called, isolation);
   }
 
-  /** A node without anything to do. */
+  /** Returns a configuration without overlay networks, published ports or tasks. */
   public static KernelConfig empty(long revision) {
     return new KernelConfig(revision, List.of(), List.of(), Set.of(), List.of());
   }
 
   /**
-   * What confines the tasks of named scopes on a node.
+   * The settings that isolate the tasks of named scopes on a node.
    *
-   * @param overlays the VXLAN identifiers of those overlays that belong to such scopes
-   * @param nodes the addresses of all nodes, which these tasks call only at the following ports
-   * @param engines the subnets of the bridges of all engines, none within another
+   * @param overlays the VXLAN identifiers of the overlay networks that belong to named scopes
+   * @param nodes the addresses of all nodes, which these tasks may reach only at the ports in
+   *     {@code mesh} and {@code routers}
+   * @param engines the subnets of the bridges of all Docker Engines; no subnet contains another
    * @param mesh the ports that are published on all addresses of all nodes
-   * @param routers the ports that routers publish in host mode
-   * @param callers the addresses of nodes and routers on the ingress network
-   * @param links the address on the ingress network of each such task that runs here and has one
+   * @param routers the ports that router services publish in host mode
+   * @param callers the addresses of nodes and routers on the ingress network, which may connect to
+   *     these tasks
+   * @param links the ingress network address of each such task on this node that has one, by
+   *     network namespace
    */
   public record Isolation(
       List<Integer> overlays,
@@ -149,11 +162,11 @@ public record KernelConfig(
       List<Ip> callers,
       Map<NetworkNamespace, Ip> links) {
 
-    /** For a node without such tasks. */
+    /** The settings for a node that runs no tasks of named scopes. */
     public static final Isolation NONE =
         new Isolation(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
 
-    /** Copies all. */
+    /** Creates an instance with immutable copies of the collections. */
     public Isolation {
       overlays = List.copyOf(overlays);
       nodes = List.copyOf(nodes);
@@ -170,17 +183,19 @@ public record KernelConfig(
   }
 
   /**
-   * A network that spans nodes.
+   * An overlay network, which spans several nodes, as one node sees it.
    *
-   * @param vni its VXLAN identifier
-   * @param subnet its addresses
-   * @param address this node's own address on it, and the gateway of the tasks here
-   * @param ipv6 the same of IPv6, with the length of the prefix; null if it has none
-   * @param remotes its endpoints at other nodes, in the order of their addresses
-   * @param encrypted whether packets between nodes are
-   * @param internal whether it leads nowhere else; up to the runtime that gives tasks their routes
-   * @param pathMtu the longest packet between nodes, where that is less than their interfaces say;
-   *     else 0
+   * @param vni the VXLAN identifier
+   * @param subnet the IPv4 subnet
+   * @param address this node's IPv4 address on the network, which is the gateway of the local tasks
+   * @param ipv6 this node's IPv6 address on the network with its prefix length; null if the network
+   *     has no IPv6
+   * @param remotes the endpoints on other nodes, sorted by address
+   * @param encrypted whether packets between nodes are encrypted
+   * @param internal whether the network has no external connectivity; the runtime that sets the
+   *     tasks' routes must enforce this
+   * @param pathMtu the MTU of the path between nodes if it is lower than the MTU of their
+   *     interfaces; otherwise 0
    */
   public record Overlay(
       int vni,
@@ -191,12 +206,15 @@ public record KernelConfig(
       boolean encrypted,
       boolean internal,
       int pathMtu) {
-    /** Copies the list, and sorts it. */
+    /** Creates an instance with a copy of the remote endpoints, sorted by address. */
     public Overlay {
       remotes = remotes.stream().sorted(Comparator.comparing(Remote::address)).toList();
     }
 
-    /** One that is not internal, with packets as long as the nodes take. */
+    /**
+     * Creates an overlay network that is not internal and derives its MTU from the nodes'
+     * interfaces.
+     */
     public Overlay(
         int vni,
         Subnet subnet,
@@ -207,92 +225,98 @@ public record KernelConfig(
       this(vni, subnet, address, ipv6, remotes, encrypted, false, 0);
     }
 
-    /** One of IPv4 alone that is not encrypted. */
+    /** Creates an unencrypted overlay network that has only IPv4 addresses. */
     public Overlay(int vni, Subnet subnet, Ip address, List<Remote> remotes) {
       this(vni, subnet, address, null, remotes, false);
     }
 
-    /** Whether an address is this node's own. */
+    /** Returns whether the address is this node's IPv4 or IPv6 address on the network. */
     boolean isAt(Ip own) {
       return own.equals(address) || (ipv6 != null && own.equals(ipv6.address()));
     }
 
     /**
-     * The longest packet that it carries as one.
+     * Returns the MTU of this network, taking the path MTU and the overhead of encryption into
+     * account.
      *
-     * @param plain the same of overlays that are not encrypted
+     * @param plain the MTU of an unencrypted overlay network on this node
      */
     public int mtu(int plain) {
       int fitting = pathMtu == 0 ? plain : Math.min(plain, pathMtu - OverlayDevices.OVERHEAD);
       return encrypted ? fitting - Encryption.OVERHEAD : fitting;
     }
 
-    /** The name of its bridge. */
+    /** Returns the name of the network's bridge device. */
     public String bridge() {
       return "s4jb" + vni;
     }
 
-    /** The name of its VXLAN device. */
+    /** Returns the name of the network's VXLAN device. */
     public String vxlan() {
       return "s4jx" + vni;
     }
   }
 
   /**
-   * An address on an overlay that is at another node.
+   * An address on an overlay network that is located on another node.
    *
-   * @param address the address of a task, or that node's own
-   * @param link the IPv4 address of its holder, from which the link-layer address follows
-   * @param node the node's address on the network between the nodes
+   * @param address the address of a task, or of the other node itself
+   * @param link the IPv4 address of the same endpoint, from which its MAC address is derived
+   * @param node the other node's address on the underlying network
    */
   public record Remote(Ip address, Ip link, Ip node) {
-    /** An IPv4 address. */
+    /** Creates a remote endpoint for an IPv4 address. */
     public Remote(Ip address, Ip node) {
       this(address, address, node);
     }
   }
 
   /**
-   * A port that is open on this node.
+   * A published port that is open on this node.
    *
-   * @param bind the only address on which it is open; null for all of the node's
-   * @param protocol its protocol
-   * @param port its number
-   * @param targets who serves it; may be empty, and connections are then refused
-   * @param weights the share of each target; empty if they take turns
+   * @param bind the only address on which the port is open; null for all addresses of the node
+   * @param protocol the transport protocol
+   * @param port the port number
+   * @param targets the task ports that serve the connections; if the list is empty, connections are
+   *     refused
+   * @param weights the relative share of each target; empty for round robin
    */
   public record PublishedPort(
       @Nullable Ip bind, Protocol protocol, int port, List<Target> targets, List<Integer> weights) {
 
-    /** One whose targets take turns. */
+    /** Creates a port that distributes connections to its targets by round robin. */
     public PublishedPort(@Nullable Ip bind, Protocol protocol, int port, List<Target> targets) {
       this(bind, protocol, port, targets, List.of());
     }
 
-    /** Copies the list. */
+    /** Creates an instance with immutable copies of the lists. */
     public PublishedPort {
       targets = List.copyOf(targets);
       weights = List.copyOf(weights);
     }
 
-    /** Where it is open, regardless of its backends. */
+    /**
+     * Returns a copy without targets and weights, which identifies the port regardless of the tasks
+     * behind it.
+     */
     PublishedPort withoutTargets() {
       return new PublishedPort(bind, protocol, port, List.of());
     }
   }
 
-  /** Where a published port leads to. */
+  /** The address and port of a task, to which a published port forwards connections. */
   public record Target(Ip address, int port) {}
 
   /**
    * A task that runs on this node.
    *
-   * @param id its identity
-   * @param namespace its network namespace
-   * @param services the services on its networks
-   * @param gateway this node on the network by which published ports lead to the task; null if its
-   *     default route is to stay as it is
-   * @param detour how its questions for names reach the node; null if they do by themselves
+   * @param id the id of the task; for a container with several tasks, their ids joined by {@code +}
+   * @param namespace the task's network namespace
+   * @param services the virtual addresses of the services on the task's networks
+   * @param gateway this node's address on the network through which published ports reach the task;
+   *     null to leave the task's default route unchanged
+   * @param detour how the task's DNS queries are redirected to the node; null if they need no
+   *     redirection
    */
   public record LocalTask(
       String id,
@@ -300,12 +324,12 @@ public record KernelConfig(
       List<VirtualService> services,
       @Nullable Ip gateway,
       @Nullable NameDetour detour) {
-    /** Copies the list. */
+    /** Creates an instance with an immutable copy of the list. */
     public LocalTask {
       services = List.copyOf(services);
     }
 
-    /** One that asks the node for names by itself. */
+    /** Creates a task whose DNS queries reach the node without redirection. */
     public LocalTask(
         String id,
         NetworkNamespace namespace,
@@ -314,32 +338,33 @@ public record KernelConfig(
       this(id, namespace, services, gateway, null);
     }
 
-    /** One that keeps its default route. */
+    /** Creates a task that keeps its default route and needs no DNS redirection. */
     public LocalTask(String id, NetworkNamespace namespace, List<VirtualService> services) {
       this(id, namespace, services, null);
     }
 
-    /** Whether a service has an IPv6 address. */
+    /** Returns whether any service on the task's networks has an IPv6 virtual address. */
     boolean usesIpv6() {
       return services.stream().anyMatch(service -> !service.address().isV4());
     }
   }
 
   /**
-   * A virtual address with all its ports.
+   * A virtual address of a service. Connections to any port of this address are balanced across the
+   * endpoints.
    *
    * @param address the virtual address
-   * @param endpoints addresses of the tasks behind it; may be empty
-   * @param weights the share of each endpoint; empty if they take turns
+   * @param endpoints the addresses of the tasks behind the virtual address; may be empty
+   * @param weights the relative share of each endpoint; empty for round robin
    */
   public record VirtualService(Ip address, List<Ip> endpoints, List<Integer> weights) {
 
-    /** One whose endpoints take turns. */
+    /** Creates a virtual address that distributes connections to its endpoints by round robin. */
     public VirtualService(Ip address, List<Ip> endpoints) {
       this(address, endpoints, List.of());
     }
 
-    /** Copies the list. */
+    /** Creates an instance with immutable copies of the lists. */
     public VirtualService {
       endpoints = List.copyOf(endpoints);
       weights = List.copyOf(weights);

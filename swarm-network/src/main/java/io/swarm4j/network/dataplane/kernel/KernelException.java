@@ -2,7 +2,10 @@ package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.SwarmException;
 
-/** The kernel, or a program that talks to it, did not do what it was asked to. */
+/**
+ * Thrown when the kernel, or a program that configures it such as {@code ip} or {@code nft}, fails
+ * to carry out a request.
+ */
 public final class KernelException extends SwarmException {
   private static final long serialVersionUID = 1L;
 

@@ -34,10 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the kernel of one node in step with the swarm's state. What changes while a configuration
- * is being put in force goes together into the next one; what failed is tried again.
+ * Keeps the kernel of one node in sync with the swarm's state. It computes a {@link KernelConfig}
+ * from the state and the local tasks, and passes it to a {@link KernelPlane}.
  *
- * <p>Thread-safe, but for {@link #reset} and the listener's methods, which belong on its loop.
+ * <p>This class owns the planner, the network namespaces of the local tasks, and the callers that
+ * wait for a configuration. Only one configuration is applied at a time. Changes that arrive in the
+ * meantime are combined into the next configuration, so the kernel may skip revisions. A failed
+ * configuration is retried every second.
+ *
+ * <p>The state is confined to the loop that is passed to the constructor. {@link #reset} and the
+ * listener's methods must be called on that loop. All other methods are thread-safe.
  */
 public final class KernelNode {
   private static final Logger log = LoggerFactory.getLogger(KernelNode.class);
@@ -50,12 +56,18 @@ public final class KernelNode {
   private final KernelPlanner intended;
   private final Map<TaskId, NetworkNamespace> namespaces = new TreeMap<>();
 
-  /** Where {@link #joined} was last called for; the task comes there unless it leaves before. */
+  /**
+   * The namespace of the most recent call to {@link #joined} for each task. The task is set up in
+   * that namespace unless it leaves first.
+   */
   private final Map<TaskId, NetworkNamespace> joining = new TreeMap<>();
 
   private final AppliedRevision applied = new AppliedRevision();
 
-  /** Counts what has changed at the node itself, of which the swarm's state does not know. */
+  /**
+   * Tracks which local changes have been applied, such as a task that has started. The revision of
+   * the swarm's state does not cover these changes.
+   */
   private final AppliedRevision local = new AppliedRevision();
 
   private final ConnectedTasks connected;
@@ -73,10 +85,11 @@ public final class KernelNode {
   private record Ready(Task task, CompletableFuture<Map<NetworkId, Overlay>> done) {}
 
   /**
-   * Stands still until {@link #reset}.
+   * Creates an instance. Call {@link #reset} to apply the first configuration.
    *
-   * @param loop where it works; it does not block
-   * @param onOverlays is told on the loop which overlays are in force, when these have changed
+   * @param loop the loop on which this object runs; it is never blocked
+   * @param onOverlays is called on the loop with the applied overlay networks whenever their
+   *     bridges or the node's addresses on them change
    */
   public KernelNode(
       NodeId node,
@@ -93,7 +106,12 @@ public final class KernelNode {
     this.intended = new KernelPlanner(node, start);
   }
 
-  /** Follows a manager's commits. */
+  /**
+   * Returns a listener that applies each commit to this node. The listener must be called on this
+   * node's loop.
+   *
+   * @param onLost is run if the listener has fallen behind the change feed and missed commits
+   */
   public ChangeFeed.Listener listener(Runnable onLost) {
     return new ChangeFeed.Listener() {
       @Override
@@ -108,7 +126,10 @@ public final class KernelNode {
     };
   }
 
-  /** Starts afresh from a state. */
+  /**
+   * Recomputes and applies the whole configuration from a state. Must be called on this node's
+   * loop.
+   */
   public void reset(View state) {
     findInterfaces();
     view = state;
@@ -117,17 +138,26 @@ public final class KernelNode {
     apply();
   }
 
-  /** Puts the newest state in force again, as the host is now. */
+  /**
+   * Reads the host's interfaces again, and recomputes and applies the configuration from the newest
+   * state.
+   */
   public void refresh() {
     loop.execute(() -> reset(view));
   }
 
-  /** Why the newest state is not in force; empty if nothing is known to hinder that. */
+  /**
+   * Returns the error message of the last attempt to apply a configuration, or an empty string if
+   * that attempt succeeded.
+   */
   public String obstacle() {
     return obstacle;
   }
 
-  /** The host's interfaces with their addresses, for ports that are open on some of them. */
+  /**
+   * Reads the host's interfaces and their addresses asynchronously. They are needed for ports that
+   * are bound to an interface.
+   */
   private void findInterfaces() {
     plane.interfaces().thenAccept(found -> loop.execute(() -> learn(found)));
   }
@@ -147,7 +177,8 @@ public final class KernelNode {
 
   private void apply() {
     if (applying != null || view.revision() == 0) {
-      return; // what a previous incarnation of the node has left stays until the state is known
+      // Until the state is known, keep the kernel configuration from before the node's restart.
+      return;
     }
     if (!dirty) {
       reached(view.revision());
@@ -190,7 +221,10 @@ public final class KernelNode {
     waiting.removeIf(this::completeIfReady);
   }
 
-  /** Ports that others held may be free by then, and interfaces may be there. */
+  /**
+   * Schedules a retry if published ports are blocked by host programs or missing interfaces,
+   * because either cause may go away.
+   */
   private void retryLater() {
     if (!retrying && !(plane.held().isEmpty() && missing.isEmpty())) {
       retrying = true;
@@ -210,12 +244,15 @@ public final class KernelNode {
     retryLater();
   }
 
-  /** The published ports that other programs of the host hold. */
+  /** Returns the published ports that are not open because other programs on the host use them. */
   public List<PublishedPort> held() {
     return plane.held();
   }
 
-  /** The published ports that ask for interfaces which are not there. */
+  /**
+   * Returns the published ports that are not open because they are bound to an interface that does
+   * not exist.
+   */
   public Set<MissingInterface> missing() {
     return missing;
   }
@@ -225,14 +262,15 @@ public final class KernelNode {
   }
 
   /**
-   * Whether what is in force is meant to stay as long as the task is here: a network that the
-   * node's last task has left, and this one has come to, changes the node's address there.
+   * Returns whether all of the task's networks are set up with the node's current addresses, and
+   * stay so in any configuration that is being applied. The addresses matter because the node gets
+   * a new address on a network if its last task left before this task arrived.
    */
   private boolean isReady(Task task) {
     Task known = view.task(task.id());
     Node self = view.node(node);
     if (known == null || self == null || !node.equals(known.nodeId())) {
-      return false; // the state here is older than the task's assignment
+      return false; // The local state does not yet contain the task's assignment to this node.
     }
     KernelConfig next = applying;
     return known.attachments().stream()
@@ -263,8 +301,11 @@ public final class KernelNode {
   }
 
   /**
-   * Completes with the overlays of all of a task's networks, once their bridges are there. For a
-   * task of a named scope that excludes the ingress network, onto which {@link #started} brings it.
+   * Returns a stage that completes with the node's overlay networks once the bridges of all of the
+   * task's networks exist.
+   *
+   * <p>For a task of a named scope, the result contains only networks of that scope. {@link
+   * #started} connects such a task to the ingress network.
    */
   public CompletionStage<Map<NetworkId, Overlay>> ready(Task task) {
     CompletableFuture<Map<NetworkId, Overlay>> done = new CompletableFuture<>();
@@ -299,9 +340,9 @@ public final class KernelNode {
   }
 
   /**
-   * A task has a network namespace now.
+   * Reports that a task has a network namespace, and configures that namespace.
    *
-   * @return completes once it can reach services there by their virtual addresses
+   * @return a stage that completes once the task can reach services through their virtual addresses
    */
   public CompletionStage<Void> started(TaskId task, NetworkNamespace namespace) {
     return CompletableFuture.supplyAsync(() -> enter(task, namespace), loop)
@@ -320,11 +361,13 @@ public final class KernelNode {
   }
 
   /**
-   * Comes before {@link #joined} while the container starts: its program's first queries then wait
-   * for that. Blocks.
+   * Prepares a container that is starting, so that its first DNS queries wait until {@link #joined}
+   * has configured its namespace. This method blocks.
    *
-   * @param asksEngine whether the container has no name server of this node
-   * @return false if the namespace is not yet the container's, or has gone
+   * @param asksEngine whether the container's queries must be redirected because it is not
+   *     configured to use this node's DNS server
+   * @return false if the task's network is not set up yet, or the namespace is not yet the
+   *     container's own or no longer exists
    */
   public boolean starting(TaskId task, NetworkNamespace namespace, boolean asksEngine) {
     Task known = view.task(task);
@@ -348,20 +391,22 @@ public final class KernelNode {
   }
 
   /**
-   * Completes once a task reaches services by their virtual addresses, or after a few seconds. Its
-   * program runs a moment before that, and a connection that it opens then is lost.
+   * Returns a stage that completes once a task can reach services through their virtual addresses,
+   * or after a timeout of a few seconds. The task's program starts slightly earlier, and a
+   * connection that it opens in that interval is lost.
    */
   public CompletionStage<Void> connected(TaskId task) {
     return connected.await(task);
   }
 
   /**
-   * In place of {@link #started} for the task of a container that was connected to its network
-   * later, and may have others.
+   * Configures the namespace of a container that was connected to the task's network after its
+   * creation, and that may have further tasks for other networks. Use this method instead of {@link
+   * #started} for such a container.
    *
-   * @param server the address, now or once this node's, to which the container's engine forwards
-   *     questions for names; null if there is none
-   * @return completes once it finds services by their names, too
+   * @param server the current or former address of this node to which the container's engine
+   *     forwards DNS queries; null if there is none
+   * @return a stage that completes once the container can resolve and reach services
    */
   public CompletionStage<Void> joined(
       TaskId task, NetworkNamespace namespace, @Nullable Ip server) {
@@ -371,7 +416,9 @@ public final class KernelNode {
         .thenComposeAsync(
             found -> {
               if (!namespace.equals(joining.get(task))) {
-                return touch(); // it has left, or has started again
+                // In the meantime the task has left, or its container has restarted in another
+                // namespace.
+                return touch();
               }
               intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));
               return enter(task, namespace);
@@ -380,8 +427,8 @@ public final class KernelNode {
   }
 
   /**
-   * The engine publishes ports of a task's container. Its proxy, a program of the host, has to
-   * reach them.
+   * Reports the ports of a task's container that the Docker Engine publishes itself. The engine's
+   * proxy runs on the host, so the host needs a route to these ports.
    */
   public void proxied(TaskId task, Set<Integer> ports) {
     loop.execute(
@@ -392,20 +439,24 @@ public final class KernelNode {
         });
   }
 
-  /** What the container of a task sees beside that one's networks; null if nothing. */
+  /**
+   * Returns the networks and the fallback resolver to use for DNS queries from the task's
+   * container. Returns null for an ordinary container, which sees only the networks of its one
+   * task.
+   */
   public @Nullable Outlook outlook(TaskId task) {
     return outlooks.get(task);
   }
 
-  /** A task's network namespace is gone, or will never be. */
+  /** Reports that a task's network namespace no longer exists, or will never be created. */
   public void ended(TaskId task) {
     left(task);
   }
 
   /**
-   * A task has left its network namespace, which may stay.
+   * Reports that a task has left its network namespace, which may continue to exist.
    *
-   * @return completes once nothing there is meant for the task any more
+   * @return a stage that completes once the task's rules have been removed from the namespace
    */
   public CompletionStage<Void> left(TaskId task) {
     plane.forget(task.toString());
@@ -434,12 +485,11 @@ public final class KernelNode {
   }
 
   /**
-   * Compares what the kernel has with what the newest state intends.
+   * Compares the kernel's actual configuration with the configuration for the newest state.
    *
-   * @param repair whether to put that in place, with all that follows from the state worked out
-   *     afresh
-   * @return what differs, or differed; exceptionally with a {@link KernelException} if it cannot be
-   *     looked at
+   * @param repair whether to fix any differences, and to recompute the configuration from the state
+   * @return a stage with the differences that were found before any repair; it fails with a {@link
+   *     KernelException} if the kernel cannot be inspected
    */
   public CompletionStage<List<Difference>> diagnose(boolean repair) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
@@ -456,10 +506,12 @@ public final class KernelNode {
   }
 
   /**
-   * Comes after an engine has made or removed a network. It makes a bridge of its own if the
-   * overlay's has just gone, and takes that away with the network, even if it is in use by then.
+   * Repairs the overlay bridges after the Docker Engine has created or removed a network. The
+   * engine creates its own bridge if the overlay's bridge has just been removed. It later deletes
+   * that bridge with its network, even if the overlay uses the bridge by then.
    *
-   * @return completes once the overlays in force are whole, or are being put in place anew
+   * @return a stage that completes once the bridges are intact, or a complete reconfiguration has
+   *     been scheduled
    */
   public CompletionStage<Void> restoreBridges() {
     return plane
@@ -471,17 +523,20 @@ public final class KernelNode {
             });
   }
 
-  /** The longest packet, in bytes, that overlays carry as one. */
+  /** Returns the MTU of unencrypted overlay networks on this node, in bytes. */
   public CompletionStage<Integer> mtu() {
     return plane.mtu();
   }
 
-  /** Completes once a revision is in force. */
+  /**
+   * Returns a stage that completes once the given revision or a later one has been applied to the
+   * kernel.
+   */
   public CompletionStage<Void> inForce(long revision) {
     return applied.whenReached(revision);
   }
 
-  /** The revision in force. */
+  /** Returns the latest revision that has been applied to the kernel. */
   public long appliedRevision() {
     return applied.revision();
   }
