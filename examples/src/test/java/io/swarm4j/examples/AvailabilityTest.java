@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the page about availability shows of tasks that move. */
+/** Runs the manual's example of planning a drain and following its progress. */
 @Timeout(60)
 class AvailabilityTest {
   private final List<String> printed = new ArrayList<>();

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The code that the guide to embedding shows. */
+/** Runs the code examples of docs/embedding.md. */
 @Timeout(60)
 @Tag("slow")
 class EmbeddingTest {

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the page about extensions shows. */
+/** Runs the code examples of docs/extending.md. */
 @Timeout(60)
 class ExtendingTest {
 

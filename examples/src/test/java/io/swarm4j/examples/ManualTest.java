@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A reader finds each page, and each link leads somewhere. */
+/** Checks that every page of the manual can be found, and that no link is broken. */
 class ManualTest {
   private static final Path DOCS = Path.of("../docs");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");

@@ -4,7 +4,10 @@ import io.swarm4j.Program;
 import io.swarm4j.StandIn;
 import java.util.Optional;
 
-/** The stand-in that the manual shows. */
+/**
+ * The manual's example of a {@link StandIn}, which runs an installed memcached in place of its
+ * image.
+ */
 public final class Memcached implements StandIn {
   @Override
   public Optional<Program> programFor(String repository, String tag) {

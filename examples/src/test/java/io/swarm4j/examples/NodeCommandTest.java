@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code examples/run node} as a service manager and an operator use it. */
+/** Tests {@code examples/run node} as a service manager or an operator would use it. */
 @Timeout(240)
 @Tag("slow")
 class NodeCommandTest {
   private static final int ENDED_BY_SIGTERM = 128 + 15;
 
-  /** An argument of sleep that no other test uses. */
+  /** A unique argument for {@code sleep}, by which this test recognizes its own processes. */
   private final String seconds = "85" + ProcessHandle.current().pid() + ".0625";
 
   @TempDir Path folder;
@@ -62,7 +62,7 @@ class NodeCommandTest {
     return process;
   }
 
-  /** Reads what a node says until it runs. */
+  /** Reads the node's output until the node reports that it is running. */
   private static List<String> awaitStart(Process node) throws Exception {
     List<String> said = new ArrayList<>();
     BufferedReader out = node.inputReader(UTF_8);

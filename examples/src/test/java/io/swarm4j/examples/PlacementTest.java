@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the page about placement shows. */
+/** Runs the examples of docs/placement.md. */
 @Timeout(60)
 class PlacementTest {
   private static final Duration SOON = Duration.ofSeconds(20);

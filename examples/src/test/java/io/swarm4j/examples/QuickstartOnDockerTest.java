@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** The check of the quickstart passes on real containers, too. */
+/** Runs the quickstart's checks against real containers. */
 @Tag("integration")
 class QuickstartOnDockerTest {
 

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/releases.md. */
+/** Runs the examples of docs/releases.md. */
 class ReleasesTest {
 
   @Test

@@ -32,8 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Code of the pages about servers, containers and tools. It needs engines, addresses and files that
- * a test does not have, so it is compiled only.
+ * Holds the code examples of the manual's pages about servers, containers and tools. The code is
+ * compiled but never run, because it needs engines, addresses and files that a test does not have.
  */
 @SuppressWarnings("unused")
 final class ServerSnippets {

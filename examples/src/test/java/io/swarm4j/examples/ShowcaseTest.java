@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a person reads who has a stack file started. */
+/** Tests the output that a user sees after starting a stack file. */
 @Timeout(60)
 class ShowcaseTest {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -15,7 +15,7 @@ import io.swarm4j.sim.SimulatedImage;
 import java.time.Duration;
 import java.util.List;
 
-/** The code that docs/simulation.md shows. */
+/** Runs the examples of docs/simulation.md. */
 class SimulationTest {
 
   @SwarmTest(managers = 3, workers = 5, seeds = 20)

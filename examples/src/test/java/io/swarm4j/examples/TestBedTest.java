@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Machines with Docker Engines for a lab, as the script makes them for its user. */
+/** Tests the script {@code examples/testbed}, which creates Docker hosts on this machine. */
 @Tag("integration")
 class TestBedTest {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What users learn of the addresses of a network, and do about it. */
+/** Tests how users inspect and manage the address usage of a network. */
 @Timeout(120)
 class AddressesTest {
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -52,7 +52,9 @@ class AdmissionTest {
   private volatile Admission link = request -> {};
   private SimulatedSwarm sim;
 
-  /** With three managers, so that most requests reach the leader through a follower. */
+  /**
+   * Starts a swarm with three managers, so that most requests reach the leader through a follower.
+   */
   private Swarm start(Admission... more) {
     SimulatedSwarm.Builder builder = SimulatedSwarm.builder().managers(3).workers(0);
     builder.admission(request -> link.review(request));
@@ -337,7 +339,7 @@ class AdmissionTest {
     }
   }
 
-  /** Hangs for the service web until it is interrupted. */
+  /** An admission hook that blocks on the service {@code web} until it is interrupted. */
   private record Hanging(Duration timeLimit, CountDownLatch entered, CountDownLatch released)
       implements Admission {
     Hanging(Duration timeLimit) {

@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Scaling by load, under virtual time. */
+/** Tests load-based scaling under virtual time. */
 class AutoscalerTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Policy HALF_A_CORE = Policy.cpu(0.5, 2, 10).withCalm(Duration.ofMinutes(1));
@@ -50,7 +50,7 @@ class AutoscalerTest {
     return ((ServiceMode.Replicated) scope.services().get("web").spec().mode()).replicas();
   }
 
-  /** Divides a load among the ready tasks, for so many seconds. */
+  /** Spreads a CPU load evenly over the ready tasks for the given number of seconds. */
   private void load(double cores, int seconds) {
     for (int second = 0; second < seconds; second++) {
       List<Task> ready =

@@ -47,7 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is wrong with a request, it is told as data and nothing of the request is stored. */
+/**
+ * Checks that every invalid request is rejected with a structured fault, and that nothing of it is
+ * stored.
+ */
 class BadInputTest {
   private final SimSwarm sim = SimSwarm.workers(1);
   private final Swarm swarm = sim.swarm;
@@ -66,7 +69,10 @@ class BadInputTest {
     sim.close();
   }
 
-  /** A request, and what its refusal says: code, end of the path, value, part of the remedy. */
+  /**
+   * An invalid request and its expected fault. {@code path} is the end of the fault's path, and
+   * {@code remedy} is a part of its remedy.
+   */
   private record Case(
       String what,
       Consumer<Swarm> request,

@@ -43,7 +43,7 @@ class ClosingTest {
   private final Set<String> alive = ConcurrentHashMap.newKeySet();
   private final AtomicInteger saved = new AtomicInteger();
 
-  /** Code that takes a moment to save its data when it is told to end. */
+  /** A task that needs a moment to save its data when it is stopped. */
   private final JvmImage careful =
       task -> {
         alive.add(task.id().toString());
@@ -126,7 +126,7 @@ class ClosingTest {
 
     assertThatThrownBy(() -> waiting.get(10, TimeUnit.SECONDS))
         .hasCauseInstanceOf(UnavailableException.class);
-    swarm.close(); // waits for the end
+    swarm.close(); // This call waits until the swarm has closed.
     assertThat(alive).isEmpty();
   }
 
@@ -160,7 +160,9 @@ class ClosingTest {
                 swarm.services().scale("db", 2);
                 scaled.complete(swarm.services().get("db").spec().mode().hashCode());
                 if (Thread.currentThread() == caller) {
-                  return; // as with every result that is there before something follows on it
+                  // The stage was already complete, so the callback runs on the test's thread and
+                  // must not block.
+                  return;
                 }
                 try {
                   end.await();

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections from a manager to Java tasks, and how they and those of the balancer are counted. */
+/**
+ * Tests connections from a manager to Java tasks, and how these and the balancer's connections are
+ * counted.
+ */
 @Timeout(120)
 class ConnectTest {
   private static final int PORT = 7000;

@@ -38,7 +38,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a service is done, compared with what runs on the simulated machines. */
+/**
+ * Compares the reported convergence of a service with what actually runs on the simulated machines.
+ */
 class ConvergenceRulesTest {
   private final SimulatedSwarm sim =
       SimulatedSwarm.builder()
@@ -52,7 +54,7 @@ class ConvergenceRulesTest {
   private final Swarm swarm = sim.swarm();
   private final Services services = swarm.services();
 
-  /** Each has one task on each of the five nodes. */
+  /** The kinds of service under test. Each service has one task on each of the five nodes. */
   enum Kind {
     REPLICATED,
     FENCED,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The files of a task count against its scope's bytes until it has ended. */
+/** Checks that a task's files count against its scope's byte quota until the task has ended. */
 class CopiesBudgetTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String LARGE = "x".repeat(100_000);

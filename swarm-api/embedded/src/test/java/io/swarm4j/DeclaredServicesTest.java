@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the leader makes of the declarations of three members, on virtual time. */
+/** Tests how the leader reconciles the workers that three members declare, under virtual time. */
 class DeclaredServicesTest {
   private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
   private static final Duration SETTLE = Duration.ofMinutes(2);
@@ -251,7 +251,7 @@ class DeclaredServicesTest {
     assertThat(hosts("report")).containsExactly("m2", "m2");
   }
 
-  /** Members are upgraded, downgraded, cut off from power and deposed in any order. */
+  /** Upgrades, downgrades, powers off and deposes members in random order. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void shardsOfDifferentCountsNeverRunTogether(long seed) {

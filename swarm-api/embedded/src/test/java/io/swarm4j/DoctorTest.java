@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the doctor finds of a swarm in user space. */
+/** Tests the doctor's findings for a swarm with the user-space data plane. */
 @Timeout(120)
 class DoctorTest {
   private static final int PORT = 7000;

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A drain tells how far it is, and what keeps the tasks that have not left. */
+/** Checks that a drain reports its progress, and why the remaining tasks have not moved. */
 class DrainProgressTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

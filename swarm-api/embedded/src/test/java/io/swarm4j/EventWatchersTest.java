@@ -15,7 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a watcher of events meets, which may have been written for an earlier version. */
+/**
+ * Tests the events that a watcher receives, including a watcher that was written for an earlier
+ * version.
+ */
 class EventWatchersTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

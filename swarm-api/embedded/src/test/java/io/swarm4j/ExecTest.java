@@ -29,7 +29,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Reaching into tasks that run on other nodes than the manager's. */
+/**
+ * Tests executing commands in tasks, and attaching to tasks, that run on a different node than the
+ * manager.
+ */
 @Timeout(120)
 class ExecTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -232,7 +235,8 @@ class ExecTest {
         };
     Interaction attached =
         swarm.tasks().attach(id(), "alice", false, streams(InputStream.nullInputStream(), out));
-    swarm.tasks().exec(id(), List.of("name"), LIMIT); // it is attached before this runs
+    // Once this command has run, the attachment is established.
+    swarm.tasks().exec(id(), List.of("name"), LIMIT);
     ticks.countDown();
     assertThat(seen.await(60, TimeUnit.SECONDS)).isTrue();
 

@@ -11,13 +11,13 @@ import io.swarm4j.time.VirtualTime;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Explanations of one view share the scheduler's model of it. */
+/** Checks that all explanations for one view share one scheduler model. */
 class ExplainingManyTest {
   private static final int SERVICES = 10;
 
   private final AtomicInteger loaded = new AtomicInteger();
 
-  /** Is asked once for each service that a model loads. */
+  /** A filter that counts how many services the scheduler's models load. */
   private final Filter counting =
       new Filter() {
         @Override

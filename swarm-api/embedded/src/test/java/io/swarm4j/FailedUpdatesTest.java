@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What failures do to a roll-out, and how a spec before comes back. */
+/** Tests how task failures affect a rolling update, and how a rollback restores an earlier spec. */
 class FailedUpdatesTest extends Payroll {
   @Test
   @Feature({"J11", "J12", "J17", "J18", "SC-096"})
@@ -335,7 +335,7 @@ class FailedUpdatesTest extends Payroll {
     assertThat(status().state()).isEqualTo(State.PAUSED);
     assertThat(slot(1)).hasSize(2);
     assertThat(sim.running("pay")).hasSize(2);
-    sim.crash(slot(3).get(0), 1); // of the old spec: an ordinary repair
+    sim.crash(slot(3).get(0), 1); // This task has the old spec, so it is restarted as usual.
     sim.pass(LONG);
     assertThat(on("payroll:1")).isEqualTo(1);
 

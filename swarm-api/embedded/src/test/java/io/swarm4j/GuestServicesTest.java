@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What holds the addresses of a container that is no task lives as long as that may. */
+/**
+ * Tests the lifetime of the placeholder service that reserves addresses for a standalone container.
+ */
 class GuestServicesTest {
   private static final Duration A_WHILE = Duration.ofMinutes(20);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @Timeout(60)
-@EnabledOnOs(OS.LINUX) // elsewhere nodes and tasks may share one address
+@EnabledOnOs(OS.LINUX) // On other systems, nodes and tasks may share one address.
 class HaltedNodeTest {
   private static final int TIMEOUT_MILLIS = 200;
 

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Releases that wait for jobs, canaries and their promotion, in a swarm of three managers. */
+/**
+ * Tests updates that wait for jobs, for canaries or for a promotion, in a swarm with three
+ * managers.
+ */
 class HeldReleasesTest {
   private static final Duration LONG = ofMinutes(10);
   private static final UpdatePolicy CANARY = UpdatePolicy.DEFAULT.withCanaries(1);
@@ -253,7 +256,7 @@ class HeldReleasesTest {
 
     services.update(
         "web", spec -> spec.withUpdate(CANARY.withFailureAction(FailureAction.ROLLBACK)));
-    services.promote("web"); // early: a canary has to stay all the same
+    services.promote("web"); // An early promotion does not skip the monitoring of the canary.
     assertThat(services.await("web", LONG))
         .isInstanceOf(Convergence.RolledBack.class)
         .asString()
@@ -375,7 +378,7 @@ class HeldReleasesTest {
   void scalingPushesNoReleaseOutOfTheHistory() {
     start(web(UpdatePolicy.DEFAULT));
     assertThat(release("web:2").isConverged()).isTrue();
-    services.scale("web", 0); // no task keeps the first spec in use
+    services.scale("web", 0); // No task refers to the first spec any more.
     for (int i = 0; i < 40; i++) {
       services.scale("web", i % 2 + 1);
     }

@@ -95,7 +95,8 @@ class HistoryTest {
   @Test
   void everyStateComesBackAsItWasAfterManyUpdates() {
     specify(
-        spec -> spec.withHistoryBytes(100_000)); // the less it may hold, the sooner it is packed
+        // A small budget makes the history compact itself sooner.
+        spec -> spec.withHistoryBytes(100_000));
     sim.services().create(ServiceSpec.of("web", "nginx").withReplicas(6));
     sim.services().create(ServiceSpec.of("agent", "sim").withMode(new ServiceMode.Global()));
     List<View> states = new ArrayList<>();

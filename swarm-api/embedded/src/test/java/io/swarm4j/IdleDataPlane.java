@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Simulated tasks, and a data plane that does nothing but what a test adds. */
+/**
+ * A data plane that does nothing, combined with a simulated runtime. Tests override the methods
+ * that they need.
+ */
 public abstract class IdleDataPlane implements RuntimeFactory, NodeNetwork {
 
   @Override

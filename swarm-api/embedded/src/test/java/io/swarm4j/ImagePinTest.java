@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tags become digests when specs are stored. */
+/** Checks that image tags are resolved to digests when a spec is stored. */
 @Timeout(60)
 class ImagePinTest {
   private static final String OLD = "sha256:" + "a".repeat(64);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** m1 has no image, w1 has registered "orders", and w2 pulls. */
+/**
+ * Tests placement by image availability. Node m1 has no images, w1 has the image "orders", and w2
+ * can pull any image.
+ */
 class ImagePlacementTest {
   private final SimSwarm sim = SimSwarm.workers(2);
 
@@ -51,7 +54,7 @@ class ImagePlacementTest {
             });
   }
 
-  /** Every node that was ever given a task. */
+  /** Lets time pass, and returns every node to which a task was assigned. */
   private Set<String> tried() {
     sim.pass(SimSwarm.LONG);
     Set<String> hosts = new TreeSet<>();

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Where all nodes run code of this JVM, probes that no image can answer are refused at once. */
+/**
+ * Checks that a health probe is rejected at once if all nodes run in-JVM images and the image
+ * cannot answer the probe.
+ */
 @Timeout(60)
 class KnownImagesTest {
   private final Swarm swarm =

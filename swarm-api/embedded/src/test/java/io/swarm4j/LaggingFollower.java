@@ -50,8 +50,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A leader and a follower that lags as far as it can: it gets entries only when it passes the read
- * barrier, or when the leader has answered one of its writes. There are no agents.
+ * A leader and a follower that lags as far behind as possible. The follower receives log entries
+ * only when it passes the read barrier, or when the leader has answered one of its writes. The
+ * swarm has no agents.
  */
 public final class LaggingFollower implements AutoCloseable {
   public final Swarm leader;
@@ -68,7 +69,7 @@ public final class LaggingFollower implements AutoCloseable {
   private final Runtime runtime = new WithoutVolumes();
   private Log.Replica copy;
 
-  @SuppressWarnings("deprecation") // Swarm.on is for this library
+  @SuppressWarnings("deprecation") // Swarm.on is intended for Swarm4J's own use.
   public LaggingFollower(Time time) {
     this.time = time;
     leading = manager("leader", new LeaderLog());
@@ -104,7 +105,7 @@ public final class LaggingFollower implements AutoCloseable {
     return manager;
   }
 
-  /** Without the rebalancer, a rebalancing stays under way. */
+  /** Excludes the rebalancer, so that a requested rebalancing stays in progress. */
   private static boolean takesPart(Reconciler component) {
     return !component.getClass().getSimpleName().equals("Rebalancer");
   }
@@ -148,12 +149,12 @@ public final class LaggingFollower implements AutoCloseable {
         following.manager().loop());
   }
 
-  /** Gives the follower all that is committed. */
+  /** Delivers all committed entries to the follower. */
   public void catchUp() {
     leaderHost.join(deliver());
   }
 
-  /** Writes at the leader what the API has no method for. */
+  /** Commits a transaction on the leader, for changes that the API cannot make. */
   public void write(Consumer<Transaction> change) {
     leaderHost.join(
         leaderHost.submit(
@@ -180,7 +181,7 @@ public final class LaggingFollower implements AutoCloseable {
                     .withDescription(described)));
   }
 
-  /** The named callers whose writes were committed since this was last asked. */
+  /** Returns and clears the names of the callers whose writes have been committed. */
   public List<String> takeAuthors() {
     List<String> taken = List.copyOf(authors);
     authors.clear();
@@ -236,7 +237,9 @@ public final class LaggingFollower implements AutoCloseable {
     }
   }
 
-  /** What the routes of volumes need of a node. */
+  /**
+   * A runtime without containers or volumes. The volume routes need each node to have a runtime.
+   */
   private static final class WithoutVolumes implements Runtime {
     @Override
     public NodeDescription describe() {
@@ -255,7 +258,7 @@ public final class LaggingFollower implements AutoCloseable {
 
     @Override
     public void close() {
-      // nothing runs
+      // There are no tasks to stop.
     }
   }
 
@@ -305,7 +308,7 @@ public final class LaggingFollower implements AutoCloseable {
 
     @Override
     public void close() {
-      // nothing is held
+      // There is nothing to release.
     }
   }
 }

@@ -41,11 +41,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Calls every writing method of the Java API on a follower whose copy says that there is nothing to
- * do. A new method fails here until it has a row, or is listed as one that stores nothing.
+ * Calls every writing method of the Java API on a follower whose stale replica suggests that the
+ * call has nothing to do. This test fails for a new API method until the method has a {@link Row}
+ * or is listed in {@code STORE_NOTHING}.
  */
 class LaggingFollowerTest {
-  /** By type and name, without {@code Async}. */
+  /** The methods that store nothing, by type. The names omit the suffix {@code Async}. */
   private static final Map<Class<?>, String> STORE_NOTHING =
       Map.ofEntries(
           Map.entry(
@@ -79,9 +80,10 @@ class LaggingFollowerTest {
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
   /**
-   * A call, which the leader makes first, and what undoes it there before the follower makes it.
+   * A test case for one method. The call is made on the leader, undone on the leader, and then
+   * repeated on the lagging follower.
    *
-   * @param given what the call needs
+   * @param given sets up the state that the call needs
    */
   private record Row(String method, Runnable given, Consumer<Swarm> call, Runnable undo) {}
 
@@ -353,7 +355,10 @@ class LaggingFollowerTest {
     time.advance(MOMENT);
   }
 
-  /** All but the receipts, which even a transaction without effect leaves. */
+  /**
+   * Returns all stored objects except the receipts of requests, which even a transaction without
+   * effect writes.
+   */
   private Set<StoreObject> stored() {
     Set<StoreObject> all = new HashSet<>();
     leader.view().objects().forEach(all::add);

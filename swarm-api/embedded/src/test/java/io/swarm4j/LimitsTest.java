@@ -32,9 +32,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Limits count for a whole service or task, however the request divides it. */
+/**
+ * Checks that size limits apply to a whole service or task, however the request splits the data.
+ */
 class LimitsTest {
-  /** Produces a million characters with ten labels. */
+  /** A template that expands to a million characters if the service has ten labels. */
   private static final String LARGE =
       "{{range $.Service.Labels}}{{range $.Service.Labels}}{{printf `%9999s` ``}}{{end}}{{end}}";
 

@@ -32,7 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Java tasks whose first run of each service ignores interrupts, as in a blocking read. */
+/**
+ * Tests Java tasks that ignore interrupts, as a blocking read does. Only the first task of each
+ * service behaves like this.
+ */
 @Tag("slow")
 @Timeout(120)
 class LingeringTasksTest {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
-/** A slot whose task has left data in a volume of a node goes back there. */
+/** Checks that a slot's next task returns to the node that holds its volume data. */
 class LocalDataTest {
   private static final Duration TO_BE_DOWN = Duration.ofMinutes(1);
 
@@ -35,7 +35,8 @@ class LocalDataTest {
     run(db(3));
     Map<String, String> before = places();
 
-    sim.nodes().availability("m1", Availability.PAUSE); // others are emptier now and then
+    // Pausing m1 makes other nodes the emptier choice at times.
+    sim.nodes().availability("m1", Availability.PAUSE);
     for (int i = 0; i < 3; i++) {
       sim.crash(sim.running("db").get(i), 1);
       sim.pass(LONG);
@@ -97,7 +98,7 @@ class LocalDataTest {
   @Test
   @Timeout(
       value = 60,
-      threadMode = ThreadMode.SEPARATE_THREAD) // the leader could stay busy forever
+      threadMode = ThreadMode.SEPARATE_THREAD) // A bug could keep the leader busy forever.
   void severalThatWaitForOneNodeUnderARuleTowardsOthersAreNotTriedAgainUntilSomethingChanges() {
     run(
         db(2)

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The output of many tasks, read as one; on three nodes and the in-JVM runtime. */
+/** Tests reading the merged output of many tasks, on three nodes with the in-JVM runtime. */
 @Timeout(120)
 class LogsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Writes its name and then whatever its environment says, and waits. */
+  /** A task that prints its name to stdout and the variable {@code V} to stderr, and then waits. */
   private static final JvmImage GREETER =
       task -> {
         task.out().println("hello from " + task.name());
@@ -72,7 +72,10 @@ class LogsTest {
     }
   }
 
-  /** What a reading gives once it has that many lines; output may come a little after the start. */
+  /**
+   * Follows the log until it has the given number of lines. Output can arrive shortly after a task
+   * has started.
+   */
   private List<LogEntry> readAtLeast(int lines, String service, LogQuery query) {
     List<LogEntry> entries = new ArrayList<>();
     try (Logs logs = swarm.services().logs(service, query.withFollow(true))) {

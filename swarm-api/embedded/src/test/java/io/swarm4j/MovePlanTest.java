@@ -21,7 +21,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Plans for nodes show which tasks would move, and what keeps the others. */
+/**
+ * Checks that a plan for a node change shows which tasks would move, and why the others would stay.
+ */
 class MovePlanTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

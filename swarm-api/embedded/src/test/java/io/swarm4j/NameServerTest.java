@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a program that is a task gets from the swarm's name server. */
+/** Tests the responses that the swarm's DNS server gives to a task. */
 @Timeout(120)
 class NameServerTest {
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -65,7 +65,7 @@ class NameServerTest {
     return attachment.address().toInetAddress();
   }
 
-  /** Response code and number of answers. */
+  /** The response code and the number of answer records of a DNS response. */
   private record Reply(int code, int answers) {}
 
   private static Reply dig(InetSocketAddress server, InetAddress from, String name)

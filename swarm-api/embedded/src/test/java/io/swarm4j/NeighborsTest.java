@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rules towards other tasks while services are updated and nodes are drained. */
+/** Tests affinity rules during updates and drains. */
 class NeighborsTest {
   private final SimSwarm sim = SimSwarm.workers(2);
   private final Services services = sim.services();

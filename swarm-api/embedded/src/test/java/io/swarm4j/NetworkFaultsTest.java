@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A client on w1 and an echo server on w2, under each fault and on each way between them. */
+/** Tests each network fault on each route between a client on w1 and an echo server on w2. */
 @Timeout(60)
 @Tag("slow")
 class NetworkFaultsTest {

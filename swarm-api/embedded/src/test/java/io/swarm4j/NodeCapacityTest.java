@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What nodes give to services, and how much services may ask for together. */
+/** Tests how much capacity nodes offer, and how much of it services can reserve together. */
 class NodeCapacityTest {
   private static final long GIB = 1L << 30;
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A tenant in a loop is slowed down, and a quiet one deploys as fast as ever. */
+/**
+ * Checks that a tenant that sends requests in a loop is throttled, while another tenant's
+ * deployments are not delayed.
+ */
 class NoisyTenantTest {
   private static final int QUOTA = 4;
 

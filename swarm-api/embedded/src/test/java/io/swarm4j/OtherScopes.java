@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a tenant must not find: objects of every kind in another scope and in the default scope, and
- * labels of nodes and of the swarm. Each has the word {@value #MARK} in it.
+ * Creates data that the tenant under test must never see: objects of every kind in another scope
+ * and in the default scope, and labels on a node and on the swarm. All of this data contains the
+ * word {@value #MARK}, so that leaks can be detected.
  */
 final class OtherScopes {
   private static final String MARK = "hidden";
@@ -86,12 +87,12 @@ final class OtherScopes {
     }
   }
 
-  /** Names, ids and id prefixes. */
+  /** Returns the names, ids and id prefixes of the hidden objects. */
   Set<String> keys() {
     return keys;
   }
 
-  /** A key of the same form that means nothing. */
+  /** Returns a key of the same form that refers to no object. */
   static String unknownLike(String key) {
     if (!key.matches("[0-9a-z]{" + PREFIX + ",}")) {
       return key.replace(MARK, "absent").replace("db", "zz");
@@ -99,12 +100,15 @@ final class OtherScopes {
     return key.substring(0, 8) + (key.charAt(8) == 'x' ? 'y' : 'x') + key.substring(9);
   }
 
-  /** The other tenant's API. */
+  /** Returns the API of the other tenant. */
   Swarm tenant() {
     return scopes.get(1);
   }
 
-  /** All that is not the walking tenant's, nodes and the swarm's settings included. */
+  /**
+   * Returns all objects that do not belong to the tenant under test, including the nodes and the
+   * swarm's settings.
+   */
   static List<StoreObject> objects(View whole) {
     List<StoreObject> all = new ArrayList<>();
     List.of("", MARK).forEach(scope -> whole.in(scope).objects().forEach(all::add));
@@ -112,7 +116,7 @@ final class OtherScopes {
     return all;
   }
 
-  /** Gives watches and the history something to tell. */
+  /** Changes some hidden objects, so that watches and the history have events that could leak. */
   void change() {
     Map<String, String> labels = Map.of(MARK, Integer.toString(++changes));
     for (Swarm scope : scopes) {
@@ -123,7 +127,7 @@ final class OtherScopes {
     sim.time.settle();
   }
 
-  /** Fails if anything in a result is of the others, apart from the key that was asked for. */
+  /** Fails if the result reveals any hidden data other than the key that the caller passed in. */
   void assertNothingIn(Object result, String key, String call) {
     StringBuilder all = new StringBuilder();
     print(result, all);
@@ -133,7 +137,10 @@ final class OtherScopes {
         .isEmpty();
   }
 
-  /** Everything that can be reached from a value; {@code toString} leaves things out. */
+  /**
+   * Appends everything that is reachable from a value. {@code toString} is not enough, because it
+   * omits some fields.
+   */
   private static void print(Object value, StringBuilder out) {
     if (value instanceof View view) {
       print(view.objects(), out);

@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 
-/** A service {@code pay} on four workers under virtual time, and what is done to its spec. */
+/**
+ * Base class for tests of rolling updates. It provides a swarm with four workers under virtual
+ * time, and helpers to create and change the service {@code pay}.
+ */
 abstract class Payroll {
   static final Duration A_MOMENT = Duration.ofMillis(1);
 
@@ -37,7 +40,7 @@ abstract class Payroll {
         spec.withTask(
             spec.task().withRestart(RestartPolicy.builder().delay(Duration.ofSeconds(1)).build())));
     sim.converged(name);
-    sim.pass(A_MOMENT); // new tasks are to be told from old ones by their time
+    sim.pass(A_MOMENT); // Later tasks then have a later timestamp than these.
   }
 
   static UpdatePolicy policy(Consumer<UpdatePolicyBuilder> change) {
@@ -70,7 +73,7 @@ abstract class Payroll {
     return services.get("pay").rollouts().get(0);
   }
 
-  /** The tasks of a slot, the newest first. */
+  /** Returns the tasks of a slot, newest first. */
   List<Task> slot(int number) {
     return services.tasks("pay").stream()
         .filter(task -> task.slot().equals(new SlotKey.Numbered(number)))
@@ -81,7 +84,7 @@ abstract class Payroll {
     return sim.swarm.view().specOf(task).task().container().image();
   }
 
-  /** How many tasks run an image. */
+  /** Returns the number of running tasks that use the image. */
   int on(String image) {
     return (int) sim.running("pay").stream().filter(task -> imageOf(task).equals(image)).count();
   }

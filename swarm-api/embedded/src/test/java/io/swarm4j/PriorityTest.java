@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Services of higher priority in a swarm without room. */
+/** Tests service priorities in a swarm that has no free capacity. */
 class PriorityTest {
   private static final Duration WHILE = Duration.ofMinutes(2);
 
@@ -35,7 +35,7 @@ class PriorityTest {
     sim.close();
   }
 
-  /** A service whose tasks take some parts of a node's CPUs. */
+  /** Returns a service whose tasks each reserve the given share of a node's CPUs. */
   private ServiceSpec spec(String name, double share, int replicas, int priority) {
     ServiceSpec spec = ServiceSpec.of(name, name).withReplicas(replicas).withPriority(priority);
     return spec.withTask(

@@ -36,21 +36,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a client outside the swarm meets at the published ports of its nodes. */
+/** Tests the published ports of nodes from the perspective of an external client. */
 @Timeout(120)
 @Tag("slow")
 class PublishedPortsTest {
   private static final int PORT = 7000;
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  /** Tells who it is to everybody who connects. */
+  /** A task that sends its name to every client. */
   private static final JvmImage NAME =
       task -> {
         task.serve(PORT, client -> client.getOutputStream().write(task.name().getBytes(UTF_8)));
         task.awaitStop();
       };
 
-  /** Asks the service "inner", by name, for each of its clients. */
+  /** A task that calls the service "inner" by name, and forwards the response to its client. */
   private static final JvmImage ASK_INNER =
       task -> {
         task.serve(PORT, client -> client.getOutputStream().write(inner(task).getBytes(UTF_8)));

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tasks that admission has not foreseen wait for the quota, and admitted changes do not. */
+/**
+ * Checks that tasks that admission did not account for wait for quota, and that admitted changes do
+ * not wait.
+ */
 class QuotaGateTest {
   private static final Duration LONG = Duration.ofMinutes(10);
   private static final String JOB =

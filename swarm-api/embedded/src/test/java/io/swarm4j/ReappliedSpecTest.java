@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Applying a spec again changes nothing, through any entrance and under a changing admission. */
+/**
+ * Checks that applying the same spec again changes nothing, through every entry point and even if
+ * the admission hooks have changed.
+ */
 class ReappliedSpecTest {
   private static final String WEB = "s_web";
   private static final Duration MINUTE = Duration.ofMinutes(1);

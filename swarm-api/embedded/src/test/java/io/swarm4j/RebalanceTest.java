@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Running tasks move to nodes that have fewer, if somebody asks for it. */
+/** Checks that a requested rebalancing moves running tasks to nodes with fewer tasks. */
 class RebalanceTest {
   private final SimSwarm sim = SimSwarm.workers(3);
 

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A service that is removed keeps nothing for the sake of tasks on a node that is down. */
+/**
+ * Checks that a removed service releases its resources even if it has tasks on a node that is down.
+ */
 class RemovalWithLostNodeTest {
   private final SimSwarm sim = SimSwarm.workers(2);
   private ServiceSpec web;

@@ -62,7 +62,10 @@ class RestrictedTest {
 
   private Swarm root;
 
-  /** A scope of a swarm whose node stands for a container engine, and has one Java image. */
+  /**
+   * Starts a swarm and returns one of its scopes. The node simulates a container engine, and the
+   * swarm has one Java image.
+   */
   private Swarm scope(Admission... links) {
     VirtualTime time = new VirtualTime(1);
     Swarm.Builder builder =

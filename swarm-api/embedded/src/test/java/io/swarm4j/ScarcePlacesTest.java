@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Updates and moves whose next task has to wait: for a place, a port, or another service. */
+/**
+ * Tests updates and moves whose replacement task must wait for capacity, a port or another service.
+ */
 class ScarcePlacesTest {
   private static final Duration WHILE = Duration.ofMinutes(2);
   private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1");
@@ -148,7 +150,7 @@ class ScarcePlacesTest {
     zone("w1", "b");
 
     for (int i = 0; i < 6; i++) {
-      zone("m1", "c" + i); // each change of a node lets the update look again
+      zone("m1", "c" + i); // Each node change makes the updater try again.
     }
 
     assertThat(running()).extracting(task -> cluster.machineOf(task.nodeId())).containsOnly("w2");

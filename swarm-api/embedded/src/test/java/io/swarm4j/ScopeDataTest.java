@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The data of tenants is waited for, and deleted on request. */
+/** Checks that tasks wait for a tenant's volume data, and that the data is deleted on request. */
 class ScopeDataTest {
   private final VirtualTime time = new VirtualTime(1);
   private final List<String> deleted = new ArrayList<>();

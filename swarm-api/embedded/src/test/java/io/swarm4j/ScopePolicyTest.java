@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the restricted profile makes of policies and budgets. */
+/** Tests how the restricted profile treats policies and budgets. */
 class ScopePolicyTest {
   private static final ServiceSpec WEB = ServiceSpec.of("web", "nginx");
 

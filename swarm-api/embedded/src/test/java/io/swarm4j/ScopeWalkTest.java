@@ -30,21 +30,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Calls every method of the Java API as one tenant, with the names, ids and id prefixes of another
- * and of the operator. A new method fails here until it has a decision.
+ * Calls every method of the Java API as one tenant, passing the names, ids and id prefixes of
+ * objects that belong to another tenant or to the operator. This test fails for a new API method
+ * until the method has an entry in {@code DECISIONS}.
  */
 @Tag("slow")
 class ScopeWalkTest {
   private enum Decision {
-    /** Refuses a tenant. */
+    /** The method rejects calls from a tenant. */
     CLOSED,
-    /** Returns a part of the API, whose methods are walked in turn. */
+    /** The method returns another API object, whose methods are tested in turn. */
     PART,
-    /** Shows and changes nothing of others, and answers for their keys as for unknown ones. */
+    /** The method neither reveals nor changes foreign objects, and treats their keys as unknown. */
     CONFINED
   }
 
-  /** By type and name, without {@code Async}. */
+  /**
+   * The expected behaviour of each method, by type and name. The names omit the suffix {@code
+   * Async}.
+   */
   private static final Map<String, Decision> DECISIONS = new TreeMap<>();
 
   static {
@@ -103,7 +107,7 @@ class ScopeWalkTest {
     assertThat(walked).containsExactlyElementsOf(DECISIONS.keySet());
   }
 
-  /** A new tenant with a service of its own; the others change something after it has come. */
+  /** Creates a new tenant with one service, and then changes some objects in the other scopes. */
   private void signUp() {
     if (tenant != null) {
       sim.swarm.scopes().remove(tenant.scope());
@@ -166,7 +170,10 @@ class ScopeWalkTest {
     }
   }
 
-  /** Calls a method, checks what it showed and changed, and returns how it ended. */
+  /**
+   * Calls a method, checks that it has neither revealed nor changed foreign objects, and returns
+   * its outcome.
+   */
   private String call(Method method, Function<Swarm, Object> part, String key, int variant) {
     WalkArguments arguments = new WalkArguments(sim, tenant, others, key, variant);
     Object[] values = arguments.of(method);

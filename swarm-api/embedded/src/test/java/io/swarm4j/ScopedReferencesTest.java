@@ -33,7 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a spec names is looked up in its own scope, by every part of the managers. */
+/**
+ * Checks that every manager component resolves the references in a spec within that spec's scope.
+ */
 class ScopedReferencesTest {
   private final SimSwarm sim = SimSwarm.workers(2);
   private final Swarm acme = sim.swarm.scopes().create("acme", ScopeQuota.NONE);
@@ -44,7 +46,7 @@ class ScopedReferencesTest {
     sim.close();
   }
 
-  /** One scope and another: the default scope takes either part. */
+  /** Returns pairs of different scopes, with the default scope in either position. */
   static Stream<Arguments> pairs() {
     return Stream.of(
         Arguments.of("acme", "globex"), Arguments.of("acme", ""), Arguments.of("", "globex"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tenants with the same stack, whose tasks really run. */
+/** Deploys the same stack for several tenants, with tasks that really run. */
 @Timeout(180)
 class ScopedTasksTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The life of scopes, and who sees what of them. */
+/** Tests the lifecycle and the visibility of scopes. */
 class ScopesTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 

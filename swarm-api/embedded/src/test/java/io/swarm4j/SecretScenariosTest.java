@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A database and its password, step by step. */
+/** Walks through the lifecycle of a database password that is stored as a secret. */
 class SecretScenariosTest {
   private static final String WITH_FILE =
       """
@@ -57,7 +57,7 @@ class SecretScenariosTest {
     return sim.running(service).get(0);
   }
 
-  /** What the task of a service can read, by path. */
+  /** Returns the contents of the files that the service's task can read, by path. */
   private Map<String, String> readable(String service) {
     Task task = running(service);
     Map<String, String> contents = new TreeMap<>();

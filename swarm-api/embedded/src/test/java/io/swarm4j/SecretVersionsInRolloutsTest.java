@@ -14,7 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** New versions of a secret while tasks of an earlier release run that the current one replaces. */
+/**
+ * Tests new versions of a secret that reach tasks of an earlier release during a rolling update.
+ */
 class SecretVersionsInRolloutsTest extends Payroll {
   @BeforeEach
   void createSecretAndService() {
@@ -23,7 +25,10 @@ class SecretVersionsInRolloutsTest extends Payroll {
     create(3, UpdatePolicy.DEFAULT);
   }
 
-  /** Leaves all tasks with the secret, since the next release, which has none, does not start. */
+  /**
+   * Gives the secret to all tasks, and then starts an update that removes it. The new tasks fail to
+   * start, so the old tasks keep running with the secret.
+   */
   private void useAndFailToReplace(ChangePolicy onChange) {
     services.update(
         "pay",
@@ -39,7 +44,7 @@ class SecretVersionsInRolloutsTest extends Payroll {
     assertThat(versions()).as("tasks that still have the secret").containsExactly(1, 1, 1);
   }
 
-  /** Versions of the secret that running tasks have. */
+  /** Returns the version of the secret in each running task. */
   private List<Integer> versions() {
     return sim.running("pay").stream()
         .map(Task::status)

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Secrets and configs as their users see them, on the in-JVM runtime. */
+/** Tests secrets and configs through the public API, on the in-JVM runtime. */
 @Timeout(120)
 class SecretsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -75,7 +75,8 @@ class ServicePlanTest {
             new FieldChange("task.container.image", "web:1", "web:2"));
     assertThat(plan.steps(Action.STOP)).hasSize(6);
     assertThat(plan.steps(Action.START)).hasSize(7);
-    assertThat(plan.fewestRunning()).isEqualTo(5); // the seventh comes as two of six go
+    // The seventh task starts while two of the six old tasks are stopped.
+    assertThat(plan.fewestRunning()).isEqualTo(5);
     assertThat(plan.duration()).isBetween(seconds(20), seconds(31));
     assertThat(plan.outcome().isConverged()).isTrue();
     assertThat(plan.remark()).isEqualTo("update completed");
@@ -177,7 +178,7 @@ class ServicePlanTest {
     assertThat(plan.steps(Action.START)).hasSize(6);
     assertThat(sim.running("web"))
         .extracting(Task::specVersion)
-        .containsOnly(1L, 2L); // nothing of it has happened
+        .containsOnly(1L, 2L); // Planning has not executed any of the steps.
   }
 
   private void started(ServiceSpec spec) {

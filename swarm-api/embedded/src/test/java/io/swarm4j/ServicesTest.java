@@ -132,7 +132,7 @@ class ServicesTest {
         .hasMessageContaining("service " + prefix + " is ambiguous (2 matches found)");
   }
 
-  /** What two services' ids begin with, empty if no two begin with the same letter. */
+  /** Returns a first character that two service ids share, or an empty string if there is none. */
   private String sharedFirstLetter() {
     List<String> first =
         services.list().stream().map(each -> each.id().toString().substring(0, 1)).toList();

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A swarm under virtual time whose tasks are simulated; managers m1…, workers w1…. */
+/**
+ * An embedded swarm under virtual time, with simulated tasks. The manager is named m1, and the
+ * workers w1, w2 and so on.
+ */
 final class SimSwarm implements AutoCloseable {
   static final Duration LONG = Duration.ofSeconds(60);
 
@@ -37,7 +40,7 @@ final class SimSwarm implements AutoCloseable {
             .start();
   }
 
-  /** One manager and some workers. */
+  /** Starts a swarm with one manager and the given number of workers. */
   static SimSwarm workers(int workers) {
     return new SimSwarm(workers);
   }
@@ -50,7 +53,10 @@ final class SimSwarm implements AutoCloseable {
     return swarm.nodes();
   }
 
-  /** At the first moment, so that tests know how much time has passed. */
+  /**
+   * Waits until the service converges. There is no stability period, so tests know exactly how much
+   * virtual time has passed.
+   */
   Service converged(String service) {
     Convergence outcome = services().await(service, LONG, Duration.ZERO);
     if (outcome instanceof Convergence.Converged converged) {
@@ -59,7 +65,7 @@ final class SimSwarm implements AutoCloseable {
     throw new AssertionError(service + " did not converge: " + outcome);
   }
 
-  /** Changes how tasks of an image behave that start from now on, on all nodes. */
+  /** Sets the behaviour of the image's future tasks on all nodes. */
   void behave(String image, SimulatedImage behaviour) {
     runtimes.values().forEach(runtime -> runtime.behave(image, behaviour));
   }
@@ -68,30 +74,30 @@ final class SimSwarm implements AutoCloseable {
     time.advance(span);
   }
 
-  /** Tasks of a service that are wanted, by slot. */
+  /** Returns the service's tasks whose desired state is not terminal, ordered by slot. */
   List<Task> wanted(String service) {
     return services().tasks(service).stream().filter(Task::isDesiredAlive).toList();
   }
 
-  /** Tasks of a service that run and are wanted, by slot. */
+  /** Returns the service's tasks that are running and should be running, ordered by slot. */
   List<Task> running(String service) {
     return wanted(service).stream().filter(task -> task.state() == TaskState.RUNNING).toList();
   }
 
-  /** Where a task runs. */
+  /** Returns the name of the task's node, or an empty string if it has none. */
   String host(Task task) {
     Node node = task.nodeId() == null ? null : swarm.view().node(task.nodeId());
     return node == null ? "" : node.hostname();
   }
 
-  /** Where a service's tasks run. */
+  /** Returns the names of the nodes on which the service's tasks run. */
   Set<String> hosts(String service) {
     Set<String> hosts = new TreeSet<>();
     running(service).forEach(task -> hosts.add(host(task)));
     return hosts;
   }
 
-  /** Has the application of a task end with an exit code. */
+  /** Makes the task's application exit with the given code. */
   void crash(Task task, int exitCode) {
     runtimes.get(host(task)).crash(task.id(), exitCode);
     time.settle();

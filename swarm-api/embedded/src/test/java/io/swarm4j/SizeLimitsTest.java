@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Errors of tasks and parameters of runs enter the state within limits. */
+/** Checks that task errors and job parameters are limited in size before they are stored. */
 @Timeout(120)
 class SizeLimitsTest {
 

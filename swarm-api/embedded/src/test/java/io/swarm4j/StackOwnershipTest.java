@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A stack owns what it has made, and touches nothing else. */
+/** Checks that a stack changes only the objects that it has created. */
 class StackOwnershipTest {
   private final SimSwarm sim = SimSwarm.workers(1);
   private final Swarm swarm = sim.swarm;
@@ -31,7 +31,9 @@ class StackOwnershipTest {
     sim.close();
   }
 
-  /** A stack in which an object of one kind has the name {@code shop_eu_web}. */
+  /**
+   * Returns a stack that has an object of the given kind with the full name {@code shop_eu_web}.
+   */
   private static Stack stack(String name, String kind, String content) {
     String text =
         switch (kind) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The old task serves until the new one can. */
+/** Checks that a start-first update keeps the old task serving until the new task is ready. */
 class StartFirstTest {
   private static final Duration LISTENS_AFTER = ofSeconds(6);
   private static final Duration STEP = ofMillis(100);
@@ -67,7 +67,9 @@ class StartFirstTest {
         spec.task().withPlacement(Placement.constrained("node.hostname==" + node)));
   }
 
-  /** Lets time pass, and returns the fewest tasks that listened on their machines meanwhile. */
+  /**
+   * Advances the time, and returns the lowest number of tasks that were listening at any moment.
+   */
   private int fewestListening(Duration span) {
     int fewest = Integer.MAX_VALUE;
     for (long i = 0; i < span.dividedBy(STEP); i++) {
@@ -239,7 +241,8 @@ class StartFirstTest {
             spec.task().withNetworks(List.of(new NetworkAttachmentSpec("back", List.of(), fixed))));
       }
       default -> {
-        network("192.168.7.0/29"); // gateway, two virtual addresses, three tasks
+        // The subnet fits a gateway, two virtual addresses and three tasks.
+        network("192.168.7.0/29");
         services.create(ServiceSpec.of("filler", "filler").withReplicas(2).withNetwork("back"));
         sim.awaitConverged("filler");
         yield spec.withNetwork("back");

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Schedules and waits while the wall clocks of managers step. */
+/** Tests schedules and timeouts while the managers' wall clocks jump. */
 class SteppingClocksTest {
   private static final ServiceSpec JOB =
       ServiceSpec.of("job", "quick").withMode(new ServiceMode.ReplicatedJob(1, 1));
@@ -143,7 +143,7 @@ class SteppingClocksTest {
     assertThat(dues()).containsExactly(due);
   }
 
-  /** Each wait is ten minutes. The only manager's clock steps in its second minute. */
+  /** Each wait lasts ten minutes. The clock of the only manager jumps during the second minute. */
   @ParameterizedTest
   @CsvSource({
     "deadline, -1", "deadline, 1", "restart, -1", "restart, 1",

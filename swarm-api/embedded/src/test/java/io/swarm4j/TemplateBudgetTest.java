@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Templates count against a scope's bytes, wherever they stand and whatever they branch on. */
+/** Checks that templates count against a scope's byte quota in every field and for every branch. */
 class TemplateBudgetTest {
   private static final ServiceSpec WEB = ServiceSpec.of("web", "nginx").withReplicas(2);
   private static final Mount DATA = Mount.volume("data", "/data");

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the nodes have to do with a roll-out: whether they can take it, and take part. */
+/** Tests how the availability and capacity of nodes affect a rolling update. */
 class UpdatesOnNodesTest extends Payroll {
   @Test
   void aGlobalServiceIsUpdatedNodeByNodeAndOnAPausedNodeOnceItIsActive() {

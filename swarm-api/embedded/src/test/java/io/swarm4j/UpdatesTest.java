@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** How a changed spec is rolled out while all goes well. */
+/** Tests rolling updates without failures. */
 class UpdatesTest extends Payroll {
   @Test
   @Feature({"J01", "J02", "J07", "J28", "SC-082"})
@@ -182,7 +182,7 @@ class UpdatesTest extends Payroll {
     assertThat(Objects.requireNonNull(pay.previousSpec()).effectiveUpdate().delay())
         .isEqualTo(Duration.ofSeconds(10));
     assertThat(pay.updateStatus()).isNull();
-    image("payroll:2"); // under the policy that was set before
+    image("payroll:2"); // This update uses the policy that was set above.
     assertThat(on("payroll:2")).isEqualTo(3);
   }
 
@@ -348,7 +348,7 @@ class UpdatesTest extends Payroll {
     assertThat(record().toVersion()).isEqualTo(services.get("pay").specVersion());
   }
 
-  /** Collects how many tasks run, change by change. */
+  /** Adds the number of running tasks to {@code seen} as tasks change state. */
   private AutoCloseable watched(Set<Integer> seen) {
     Map<TaskId, TaskState> states = new HashMap<>();
     sim.running("pay").forEach(task -> states.put(task.id(), task.state()));

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Usage of tasks, services and scopes, of simulated tasks that each keep one core busy. */
+/** Tests the usage of tasks, services and scopes. Each simulated task keeps one core busy. */
 class UsageTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration SLACK = Duration.ofSeconds(1);
@@ -267,7 +267,7 @@ class UsageTest {
         assertThat(now).isGreaterThanOrEqualTo(last);
         last = now;
       } catch (UnavailableException betweenLeaders) {
-        // asked again in the next round
+        // The next round tries again.
       }
     }
 

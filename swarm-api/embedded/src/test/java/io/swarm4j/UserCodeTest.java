@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Code of users runs on no loop of the swarm, and holds up no other user. */
+/** Checks that user code never runs on one of the swarm's loops, and cannot block other users. */
 @Timeout(60)
 class UserCodeTest {
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -52,8 +52,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Traffic within and into a swarm of three nodes whose data plane is in user space: the same list
- * that the kernel's is to pass on Docker hosts.
+ * Tests traffic within and into a swarm of three nodes with the user-space data plane. The kernel
+ * data plane must pass the same cases on Docker hosts.
  */
 @Timeout(180)
 @Tag("slow")
@@ -85,7 +85,7 @@ class UserSpaceTrafficTest {
               })
           .start();
 
-  /** Tasks that outlive their agent, as programs of their own do. */
+  /** A runtime whose tasks outlive their agent, as separate processes do. */
   private record Survivor(Runtime runtime) implements Runtime {
     @Override
     public NodeDescription describe() {
@@ -104,7 +104,7 @@ class UserSpaceTrafficTest {
 
     @Override
     public void close() {
-      // the tasks go on
+      // The tasks keep running.
     }
   }
 
@@ -113,7 +113,7 @@ class UserSpaceTrafficTest {
     task.awaitStop();
   }
 
-  /** With a server that knows nothing of the swarm, and listens on one address. */
+  /** Serves the task's name from a plain server socket that is bound to a single address. */
   private static void tellNameByItself(JvmTask task) throws IOException {
     try (ServerSocket server = new ServerSocket()) {
       server.bind(task.bindAddress(PORT));
@@ -140,7 +140,10 @@ class UserSpaceTrafficTest {
     tellName(task);
   }
 
-  /** Asks a service that the client names, or tells all addresses behind a name. */
+  /**
+   * Reads a service name from each client, and replies with that service's response. For the
+   * request "addresses NAME", replies with all addresses of the name.
+   */
   private static void call(JvmTask task) throws IOException, InterruptedException {
     task.serve(
         PORT,
@@ -209,7 +212,7 @@ class UserSpaceTrafficTest {
     assertThat(swarm.services().await(service, LONG)).matches(Convergence::isConverged);
   }
 
-  /** What the task of "caller" gets as an answer. */
+  /** Makes the task of the service "caller" send a request, and returns the response. */
   private String fromInside(String wish) throws IOException {
     return ask(swarm.nodeAddresses().get("m1"), 6000, wish);
   }
@@ -439,7 +442,10 @@ class UserSpaceTrafficTest {
     return swarm.view().node(task.nodeId()).hostname();
   }
 
-  /** Waits until a service's only task runs elsewhere, and tells where. */
+  /**
+   * Waits until all tasks have left the node, and returns the node that now runs the service's only
+   * task.
+   */
   private String leaves(String service, String node) {
     assertThat(
             swarm.await(
@@ -451,7 +457,7 @@ class UserSpaceTrafficTest {
     return home(service);
   }
 
-  /** A client that asks without end, each time on a new connection. */
+  /** A client that sends requests continuously, each on a new connection. */
   private static final class Caller {
     final String name;
     final AtomicInteger answered = new AtomicInteger();
@@ -485,7 +491,7 @@ class UserSpaceTrafficTest {
       }
     }
 
-    /** Waits for some more answers, or a failure. */
+    /** Waits for ten more responses, or for a failure. */
     void hearsMore() {
       int enough = answered.get() + 10;
       while (answered.get() < enough && failures.isEmpty()) {

@@ -36,7 +36,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A volume has a home that outlives tasks, slots and services. */
+/**
+ * Checks that a volume stays bound to its node even after its tasks, slots and services are gone.
+ */
 class VolumesTest {
   private static final Duration TO_BE_DOWN = Duration.ofMinutes(1);
 
@@ -79,7 +81,7 @@ class VolumesTest {
     return places;
   }
 
-  /** Makes a node the last that the scheduler would choose. */
+  /** Puts five tasks on the node, so that the scheduler prefers every other node. */
   private void crowd(String node) {
     run(
         ServiceSpec.of("on-" + node, "web")

@@ -33,7 +33,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Arguments for any method of the API, with a key wherever something can be named. */
+/**
+ * Creates arguments for any API method that {@link ScopeWalkTest} calls. Every parameter that can
+ * name an object receives the given key.
+ */
 final class WalkArguments {
   private static final int REFERENCES_OF_SPEC = 6;
   private static final Set<Class<?>> KEYED =
@@ -60,7 +63,7 @@ final class WalkArguments {
     this.variant = variant;
   }
 
-  /** In how many ways a key can be passed to a method. */
+  /** Returns the number of different ways in which a key can be passed to the method. */
   static int variants(Method method) {
     List<Class<?>> types = List.of(method.getParameterTypes());
     if (types.equals(List.of(ServiceSpec.class)) && method.getName().equals("create")) {
@@ -69,7 +72,7 @@ final class WalkArguments {
     return types.stream().anyMatch(KEYED::contains) ? 1 : 0;
   }
 
-  /** What callbacks were given. */
+  /** Returns the arguments that were passed to the generated callbacks. */
   List<Object> received() {
     return received;
   }
@@ -83,7 +86,10 @@ final class WalkArguments {
     return values;
   }
 
-  /** The first of two revisions or times is the tenant's earliest, the second the present. */
+  /**
+   * Creates one argument. A revision or time is the tenant's earliest if it is the first parameter,
+   * and the current value otherwise.
+   */
   private Object of(Class<?> type, boolean first, Method method) {
     Scope scope = sim.swarm.scopes().get(tenant.scope());
     String name = Names.isDnsLabel(key) ? key : "other";
@@ -152,7 +158,10 @@ final class WalkArguments {
     };
   }
 
-  /** Notes what it is given, and accepts it. */
+  /**
+   * Creates a callback that records its arguments. It returns true as a predicate, and its argument
+   * as an operator.
+   */
   private Object callback(Class<?> type, Method method) {
     if (!type.isInterface()) {
       throw new AssertionError("add an argument of " + type + " for " + method);

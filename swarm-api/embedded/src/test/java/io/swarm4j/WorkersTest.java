@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The code of declared workers, in a swarm of one JVM. */
+/** Runs the code of declared workers in an embedded swarm. */
 @Timeout(120)
 class WorkersTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

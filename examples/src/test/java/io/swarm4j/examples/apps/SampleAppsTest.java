@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The sample applications do on a swarm what they are there to show. */
+/** Checks that each sample application shows its intended behaviour in a swarm. */
 @Timeout(60)
 @Tag("slow")
 class SampleAppsTest {
@@ -52,7 +52,7 @@ class SampleAppsTest {
     }
   }
 
-  /** A service of one task, published on any port. */
+  /** Creates a service with one task and an automatically assigned published port. */
   private static Service run(String name, String image, UnaryOperator<ContainerSpec> container) {
     ServiceSpec spec =
         ServiceSpec.of(name, image)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The check of the quickstart passes here, too. */
+/** Runs the quickstart's checks as a test. */
 @Tag("slow")
 class CompanyCheckTest {
 

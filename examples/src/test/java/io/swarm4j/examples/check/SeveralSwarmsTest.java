@@ -18,7 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Swarms that share a JVM do not disturb each other, and leave nothing in it. */
+/**
+ * Checks that swarms in the same JVM do not interfere with each other, and leak nothing when
+ * closed.
+ */
 @Timeout(60)
 class SeveralSwarmsTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Health checks of containers: part IX of the scenarios. */
+/** Runs the acceptance scenarios for health checks of containers (part IX). */
 class DockerHealthScenarioTest extends DockerScenarioTest {
   private static final String HEALTH = "{{json .State.Health}}";
 
-  /** The id of the running task of a slot, once it is another than before. */
+  /** Waits until slot 1 runs a task other than {@code before}, and returns the new task's id. */
   private String replaced(String service, String before) throws Exception {
     String task =
         Lab.poll(

@@ -10,12 +10,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scenarios whose tasks are containers: one machine, with a real Docker Engine of the test bed. */
+/**
+ * Base class for acceptance scenarios whose tasks are containers on one real Docker Engine of the
+ * test bed.
+ */
 @Tag("integration")
 abstract class DockerScenarioTest extends ScenarioTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 
-  /** The public images of the scenarios, under their names. */
+  /** Tags the sample images with the names of the public images that the scenarios use. */
   @BeforeAll
   static void nameImages() {
     engine().docker("tag", "swarm4j/welcome", "nginx:latest");
@@ -41,12 +44,12 @@ abstract class DockerScenarioTest extends ScenarioTest {
                     .build());
   }
 
-  /** The one container of a task that runs, on the engine. */
+  /** Returns the id of the task's running container. */
   static String container(String task) {
     return engine().docker("ps", "-q", "--no-trunc", "--filter", "name=" + task);
   }
 
-  /** Runs a line of a shell in the container of a task. */
+  /** Runs a shell command in the task's container. */
   static String in(String task, String line) {
     return engine().docker("exec", container(task), "sh", "-c", line);
   }

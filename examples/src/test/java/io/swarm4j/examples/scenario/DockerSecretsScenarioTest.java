@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.testing.Feature;
 import org.junit.jupiter.api.Test;
 
-/** Secrets in containers: part X of the scenarios. */
+/** Runs the acceptance scenarios for secrets in containers (part X). */
 class DockerSecretsScenarioTest extends DockerScenarioTest {
   private static final String STACK =
       """

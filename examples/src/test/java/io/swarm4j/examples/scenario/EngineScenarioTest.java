@@ -9,8 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Containers that no swarm has asked for, on an engine that a swarm uses: part I of the scenarios,
- * and what they say of health outside a swarm. The swarm leaves them alone.
+ * Runs the acceptance scenarios for standalone containers and their health checks (part I). The
+ * containers share an engine with a swarm, which must leave them alone.
  */
 class EngineScenarioTest extends DockerScenarioTest {
   private static final String CUSTOMER = "swarm4j/customer";
@@ -29,7 +29,9 @@ class EngineScenarioTest extends DockerScenarioTest {
     engine().docker(command.toArray(String[]::new));
   }
 
-  /** A page, whatever its status, of a server that may be about to start. */
+  /**
+   * Fetches a page regardless of its HTTP status, and retries while the server is still starting.
+   */
   private static String get(int port, String path) {
     String url = "http://localhost:" + port + path;
     return engine()

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who gets traffic, and who does not: parts IV, IX and XI of the scenarios. */
+/** Runs the acceptance scenarios that check which tasks receive traffic (parts IV, IX and XI). */
 class HealthScenarioTest extends ScenarioTest {
 
   private List<String> containers(String... filters) {
@@ -169,7 +169,10 @@ class HealthScenarioTest extends ScenarioTest {
     assertThat(lab.refuses("w1", 8080)).isTrue();
   }
 
-  /** One address in front of some nodes, which goes on to the next where one does not answer. */
+  /**
+   * Sends a request as an external load balancer would, trying the nodes in turn until one
+   * responds. Returns the HTTP status, or 0 if no node responds.
+   */
   private int through(List<String> nodes, int request) throws Exception {
     for (int i = 0; i < nodes.size(); i++) {
       try {

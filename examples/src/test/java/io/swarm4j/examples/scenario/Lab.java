@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * The machines of the scenarios as nodes of one JVM, each with an endpoint of its own that behaves
- * strictly as the reference does, and the stock docker CLI to drive them.
+ * The swarm on which the acceptance scenarios run. All nodes are in this JVM, and each has its own
+ * Engine API endpoint in strict Docker compatibility mode. Tests drive the swarm with the stock
+ * docker CLI.
  */
 final class Lab implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -42,9 +43,9 @@ final class Lab implements AutoCloseable {
           .build();
 
   /**
-   * Starts the machines.
+   * Starts the swarm.
    *
-   * @param machines says how many there are, and what runs tasks
+   * @param machines configures the number of nodes and their runtime
    */
   Lab(Path folder, Path cli, UnaryOperator<Swarm.Builder> machines) {
     this.folder = folder;
@@ -65,7 +66,7 @@ final class Lab implements AutoCloseable {
         EngineApi.of(swarm, node).strict(true).unixSocket(folder.resolve(node + ".sock")).start());
   }
 
-  /** A new machine joins as a worker. */
+  /** Adds a worker to the swarm. */
   void join(String node) {
     swarm.nodes().join(NodeOptions.worker(node));
     serve(node);
@@ -76,7 +77,7 @@ final class Lab implements AutoCloseable {
     return on("m1").run(arguments);
   }
 
-  /** The CLI pointed at a node. */
+  /** Returns a CLI that is connected to the given node. */
   DockerCli on(String node) {
     return new DockerCli(cli, apis.get(node).hosts().get(0), folder);
   }
@@ -105,7 +106,9 @@ final class Lab implements AutoCloseable {
     }
   }
 
-  /** Lines of {@code service ps}, in the form {@code web.1 Running Running image node}. */
+  /**
+   * Returns the lines of {@code service ps}, in the form {@code web.1 Running Running image node}.
+   */
   List<String> tasks(String service, String... more) {
     List<String> command =
         new ArrayList<>(
@@ -120,7 +123,7 @@ final class Lab implements AutoCloseable {
     return lines(command.toArray(String[]::new));
   }
 
-  /** Ids of the tasks of a service that shall run, by name. */
+  /** Returns the ids of the service's tasks whose desired state is running, by task name. */
   Map<String, String> running(String service) {
     Map<String, String> ids = new LinkedHashMap<>();
     for (String line :
@@ -144,7 +147,9 @@ final class Lab implements AutoCloseable {
     return ok("service", "inspect", service, "--format", format);
   }
 
-  /** Repeats a look until it shows what is expected, as the scenarios' {@code poll} does. */
+  /**
+   * Polls until the value satisfies the predicate, and returns that value. Fails after the timeout.
+   */
   static <T> T poll(Callable<T> look, java.util.function.Predicate<T> expected) throws Exception {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     T seen = look.call();
@@ -162,16 +167,16 @@ final class Lab implements AutoCloseable {
     return ok("service", "ls", "--filter", "name=" + service, "--format", "{{.Replicas}}");
   }
 
-  /** An answer over HTTP: its status and text. */
+  /** The status and body of an HTTP response. */
   record Page(int status, String text) {}
 
-  /** Gets a page of a published port of a node, on a connection of its own. */
+  /** Fetches a page from a published port of a node, on a new connection. */
   Page get(String node, int port, String path) throws Exception {
     HttpClient fresh = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     return get(fresh, node, port, path);
   }
 
-  /** The same on a connection that is kept. */
+  /** Fetches a page from a published port of a node, on a keep-alive connection. */
   Page getKept(String node, int port, String path) throws Exception {
     return get(http, node, port, path);
   }

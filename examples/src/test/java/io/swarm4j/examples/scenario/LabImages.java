@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Stand-ins for the public images of the scenarios, and the tools that they look around with. */
+/**
+ * In-JVM replacements for the public images that the scenarios use, including the commands that the
+ * scenarios execute in them.
+ */
 final class LabImages {
   private LabImages() {}
 
@@ -73,7 +76,7 @@ final class LabImages {
     socket.getOutputStream().write(body);
   }
 
-  /** {@code dig NAME}, and {@code cat FILE}. */
+  /** Adds the commands {@code dig NAME} and {@code cat FILE} to an image. */
   private static void tools(JvmImages.ImageBuilder image) {
     image.command(
         "dig",

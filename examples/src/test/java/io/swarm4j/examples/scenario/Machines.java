@@ -13,7 +13,8 @@ import java.util.Deque;
 import java.util.concurrent.Callable;
 
 /**
- * Machines that are in no swarm yet, each with an endpoint, which the docker CLI leads into one.
+ * Starts nodes that do not belong to a swarm yet. Each node has its own Engine API endpoint, so
+ * that tests can form a swarm with the docker CLI.
  */
 final class Machines implements AutoCloseable {
   private final Path folder;
@@ -25,9 +26,9 @@ final class Machines implements AutoCloseable {
   }
 
   /**
-   * A machine, and the CLI pointed at it.
+   * Starts a node, and returns a CLI that is connected to it.
    *
-   * @param listen where it would listen for other nodes
+   * @param listen the address on which the node listens for other nodes once it is in a swarm
    */
   DockerCli start(String name, String listen) {
     SwarmNode node =
@@ -48,14 +49,14 @@ final class Machines implements AutoCloseable {
     return start(name, "127.0.0.1:0");
   }
 
-  /** A machine that has begun a swarm. */
+  /** Starts a node and runs {@code docker swarm init} on it. */
   DockerCli manager(String name) {
     DockerCli docker = start(name);
     docker.run("swarm", "init", "--advertise-addr", "127.0.0.1").ok();
     return docker;
   }
 
-  /** The command that joins the swarm of a manager. */
+  /** Returns the CLI arguments that join the manager's swarm in the given role. */
   static String[] join(DockerCli manager, String role) {
     return join(manager.run("swarm", "join-token", "-q", role).ok(), manager);
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How machines come into a swarm and leave it: parts II and III of the scenarios. */
+/** Runs the acceptance scenarios for joining and leaving a swarm (parts II and III). */
 @Timeout(180)
 @Tag("integration")
 class MembershipScenarioTest {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Several nodes, and the ports of all of them: parts III and IV of the scenarios. */
+/** Runs the acceptance scenarios for several nodes and their published ports (parts III and IV). */
 class NodesScenarioTest extends ScenarioTest {
 
   @Test
@@ -54,7 +54,10 @@ class NodesScenarioTest extends ScenarioTest {
         .contains("port '3000' is already in use by service 'customer-api'");
   }
 
-  /** Its subnet is the reference's 10.255.0.0/16 where networks are no loopback addresses. */
+  /**
+   * The subnet is not checked against Docker's 10.255.0.0/16, which applies only if networks do not
+   * use loopback addresses.
+   */
   @Test
   @Scenario("SC-051")
   @Feature({"H04", "H07"})

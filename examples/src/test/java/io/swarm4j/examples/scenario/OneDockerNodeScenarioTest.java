@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A swarm of one node, whose tasks are containers: part II of the scenarios. */
+/** Runs the acceptance scenarios for a single node whose tasks are containers (part II). */
 class OneDockerNodeScenarioTest extends DockerScenarioTest {
 
   private static List<String> containers() {

@@ -5,14 +5,17 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The acceptance scenarios that a test carries out, such as {@code SC-013}. */
+/** Names the acceptance scenarios that a test covers, such as {@code SC-013}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Scenario {
 
-  /** Their numbers. */
+  /** Returns the ids of the scenarios. */
   String[] value();
 
-  /** Where today's reference differs from the narrated one, what we do; empty if nowhere. */
+  /**
+   * Returns a note for the report on how the test deviates from the scenario, for example because
+   * current Docker behaves differently. The note is empty by default.
+   */
   String note() default "";
 }

@@ -22,11 +22,12 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Writes {@code scenarios.txt} and {@code scenarios.html} into the build folder whenever a plan of
- * tests ends: each acceptance scenario, and each row of the feature table, with pass, fail, or why
- * it was not tried here. Rows count as passed by the tests of the modules that were built before,
- * too. Several JVMs may run the tests of one build: what they found is in {@code
- * scenario-results.txt}, which the build takes away before the first of them.
+ * Writes {@code scenarios.txt} and {@code scenarios.html} to the build directory when a test plan
+ * finishes. The report lists each acceptance scenario and each feature as passed, failed or not
+ * run, with the reason. Tests of modules that were built earlier count too.
+ *
+ * <p>Several JVMs may run the tests of one build, so their results are collected in {@code
+ * scenario-results.txt}. The build deletes that file before the first JVM starts.
  */
 public final class ScenarioReport implements TestExecutionListener {
   private final Path folder = Path.of(System.getProperty("swarm4j.build.directory", ""));
@@ -68,7 +69,10 @@ public final class ScenarioReport implements TestExecutionListener {
     BuildFile.replace(folder.resolve("scenarios.txt"), () -> report(results(all)));
   }
 
-  /** The outcome per scenario: the worst of its tests, the last where a test was tried again. */
+  /**
+   * Returns the outcome of each scenario, which passes only if all its tests pass. If a test was
+   * repeated, its last run counts.
+   */
   private Map<String, String> results(Path file) {
     Map<String, Map<String, String>> tests = new TreeMap<>();
     for (String line : lines(file)) {
@@ -123,7 +127,10 @@ public final class ScenarioReport implements TestExecutionListener {
     }
   }
 
-  /** The rows that passed tests cover, of this module and of its siblings. */
+  /**
+   * Returns the features and scenarios that a passing test of any module covers, each with that
+   * test.
+   */
   private Map<String, String> proven() {
     Map<String, String> proven = new LinkedHashMap<>();
     Path root = Path.of("..").toAbsolutePath().normalize();
@@ -153,7 +160,7 @@ public final class ScenarioReport implements TestExecutionListener {
     }
   }
 
-  /** Writes the page, and returns the text. */
+  /** Writes the HTML report, and returns the plain-text report. */
   private String write(List<String[]> rows) {
     StringBuilder text = new StringBuilder();
     StringBuilder html =

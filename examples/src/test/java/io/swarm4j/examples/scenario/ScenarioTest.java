@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lab of its own for each scenario. */
+/** Base class that starts a new {@link Lab} for each acceptance scenario. */
 @Timeout(180)
 @Tag("integration")
 abstract class ScenarioTest {
@@ -23,7 +23,10 @@ abstract class ScenarioTest {
     lab = new Lab(folder, DockerCli.installed().get(0), this::machines);
   }
 
-  /** A manager and two workers, whose tasks are Java code. */
+  /**
+   * Configures the lab's nodes. The default is one manager and two workers whose tasks are Java
+   * code.
+   */
   Swarm.Builder machines(Swarm.Builder builder) {
     return builder.workers(2).images(SampleImages.all()).images(LabImages.all());
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Services from their first day to their last: parts II and V of the scenarios. */
+/** Runs the acceptance scenarios for the lifecycle of services (parts II and V). */
 class ServicesScenarioTest extends ScenarioTest {
 
   @Test

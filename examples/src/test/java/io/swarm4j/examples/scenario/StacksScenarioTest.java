@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Networks, stacks, health and secrets: parts VII to XI of the scenarios. */
+/**
+ * Runs the acceptance scenarios for networks, stacks, health checks and secrets (parts VII to XI).
+ */
 class StacksScenarioTest extends ScenarioTest {
 
   @Test

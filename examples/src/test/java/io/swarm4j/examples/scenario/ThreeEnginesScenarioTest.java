@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scenarios that tell machines apart by what lies on each: one engine for each of three nodes. */
+/**
+ * Runs the acceptance scenarios that depend on data local to a machine. Each of the three nodes has
+ * its own Docker Engine.
+ */
 @Tag("integration")
 class ThreeEnginesScenarioTest extends ScenarioTest {
   @RegisterExtension

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The tour in {@code docs/docker-cli.md}, typed as it stands: only folder and ports are others, and
- * a service counts as stable sooner.
+ * Runs the commands of the tour in {@code docs/docker-cli.md}. Only the directory and the ports are
+ * replaced, and services count as stable sooner.
  */
 @Timeout(300)
 @Tag("integration")
@@ -59,7 +59,10 @@ class TourTest {
     open.push(EngineApi.of(NodeSeat.of(node)).unixSocket(socket).start());
   }
 
-  /** As many free ports as the tour names; those of nodes have a free one after them. */
+  /**
+   * Returns a free port for each port of the tour. The next higher port is free too, because a node
+   * also uses that port.
+   */
   private static List<String> freePorts() throws IOException {
     Set<Integer> found = new TreeSet<>();
     while (found.size() < 2 * PORTS.size()) {
@@ -76,7 +79,9 @@ class TourTest {
     return PORTS.stream().map(port -> String.valueOf(all.get(2 * PORTS.indexOf(port)))).toList();
   }
 
-  /** The commands of the tour; those that are refused must be. */
+  /**
+   * Extracts a shell script from the page. Commands that are marked {@code # refused} are negated.
+   */
   private static String script(List<String> page) {
     StringBuilder script = new StringBuilder("set -euxo pipefail\n");
     String fence = null;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Rolling updates: part VI of the scenarios, with shorter times. */
+/** Runs the acceptance scenarios for rolling updates (part VI), with shorter delays. */
 class UpdatesScenarioTest extends ScenarioTest {
   private static final String STATE = "{{if .UpdateStatus}}{{.UpdateStatus.State}}{{end}}";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A JVM with a whole swarm is killed, and its next life knows its containers. */
+/** Checks that a swarm finds its containers again after its JVM has been killed. */
 @Tag("integration")
 @Timeout(240)
 class AgentDeathTest {
@@ -33,7 +33,10 @@ class AgentDeathTest {
 
   private final Host host = HOSTS.host(0);
 
-  /** A swarm on an engine: its address and a data folder are the arguments, and the replicas. */
+  /**
+   * The program that the test kills. It runs a swarm on a Docker Engine. The arguments are the
+   * engine's address, the data directory and the number of replicas.
+   */
   static final class Life {
     public static void main(String[] args) throws Exception {
       try (Swarm swarm =
@@ -112,7 +115,8 @@ class AgentDeathTest {
       Process second = live(proxy.address().toString(), 3);
       assertThat(between.await(60, TimeUnit.SECONDS)).isTrue();
       kill(second);
-      assertThat(containers()).containsAll(running).hasSize(3); // created, and not started
+      // The third container was created but not started.
+      assertThat(containers()).containsAll(running).hasSize(3);
 
       Process third = live(host.uri(), 3);
       awaitReady(third);

@@ -46,7 +46,7 @@ class BackoffRetryQueueTest {
     return answer;
   }
 
-  /** Lets what is under way come to its end, whatever follows from that too. */
+  /** Runs all queued work, including any work that it queues in turn. */
   private void work() {
     for (Runnable next = threads.poll(); next != null; next = threads.poll()) {
       next.run();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The kernel's files of a container, in both versions of control groups. */
+/** Tests reading a container's usage from the files of cgroup v1 and v2. */
 class ContainerMeterTest {
   @TempDir Path root;
 

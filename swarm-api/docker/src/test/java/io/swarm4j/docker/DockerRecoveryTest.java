@@ -26,7 +26,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A runtime that is gone at any point of a container's life leaves neither orphan nor double. */
+/**
+ * Checks that a runtime can die at any point of a container's lifecycle without leaving an orphaned
+ * or duplicate container.
+ */
 @Tag("integration")
 @Timeout(180)
 class DockerRecoveryTest {
@@ -36,7 +39,7 @@ class DockerRecoveryTest {
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 
-  /** Points at which the first life ends. */
+  /** The points in a container's lifecycle at which the first runtime dies. */
   enum End {
     BEFORE_CREATE,
     CREATED,
@@ -81,7 +84,9 @@ class DockerRecoveryTest {
         .context();
   }
 
-  /** A first life up to a point; the container's exit code if it has ended. */
+  /**
+   * Runs a task up to the given point, and then detaches the runtime as if its process had died.
+   */
   private void live(TaskContext task, End end) throws Exception {
     DockerRuntime first = open();
     Container container = first.create(task);
@@ -96,7 +101,8 @@ class DockerRecoveryTest {
       }
     }
     if (end == End.STOPPING) {
-      host.docker("pause", container(task)); // the signal will resume it, by and by
+      // The stop signal will eventually resume the paused container.
+      host.docker("pause", container(task));
       container.stop(Duration.ofHours(1));
     }
     first.detach();
@@ -122,7 +128,7 @@ class DockerRecoveryTest {
       if (end.compareTo(End.STARTED) < 0) {
         assertThat(found).isEmpty();
         assertThat(containers()).isEmpty();
-        Container again = next.create(task); // the manager still wants it
+        Container again = next.create(task); // The manager assigns the task again.
         await(again.start());
         assertThat(containers()).hasSize(1);
         return;
@@ -151,9 +157,11 @@ class DockerRecoveryTest {
     TaskContext task = task();
     live(task, End.STARTED);
     host.docker("commit", container(task), "snapshot");
-    String copy = host.docker("create", "snapshot").strip(); // with the labels of the task
+    // The copy inherits the labels of the task's container.
+    String copy = host.docker("create", "snapshot").strip();
     try {
-      for (int life = 0; life < 2; life++) { // beside the task, and after it
+      // The first round runs while the task's container exists, and the second after its removal.
+      for (int life = 0; life < 2; life++) {
         try (DockerRuntime next = open()) {
           assertThat(await(next.recover())).hasSize(1 - life);
         }

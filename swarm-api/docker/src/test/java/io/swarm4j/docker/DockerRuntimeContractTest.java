@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The Docker runtime does on a real engine what every runtime must do. */
+/** Runs the runtime contract tests against a real Docker Engine. */
 @Tag("integration")
 class DockerRuntimeContractTest extends RuntimeContract {
   private static final AtomicInteger COUNT = new AtomicInteger();

@@ -61,7 +61,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What containers get of their specs, seen from inside and by the engine's own command line. */
+/**
+ * Checks that containers are configured as their specs say, by looking inside them and by
+ * inspecting them with the docker CLI.
+ */
 @Tag("integration")
 @Timeout(120)
 class DockerRuntimeTest {
@@ -155,7 +158,8 @@ class DockerRuntimeTest {
 
   @ParameterizedTest
   @CsvSource({
-    // what the volume was made with, its stack; the same of the mount; the difference
+    // Columns: the volume's options and stack, the mount's options and stack, and the reported
+    // difference.
     "size=1m, , size=1m, , ",
     "size=1m, , size=2m, , other options (o)",
     ", , size=2m, , 'other options (device, o, type)'",
@@ -255,7 +259,10 @@ class DockerRuntimeTest {
     assertThat(inspect(container, "{{json .HostConfig.MemorySwappiness}}")).isIn("7", "null");
   }
 
-  /** An engine watches the memory from soon after the start on, and until the end. */
+  /**
+   * The container sleeps first and last, because an engine detects out-of-memory events only from
+   * shortly after the start until the exit.
+   */
   @Test
   void tooMuchMemoryIsToldApartFromOtherEnds() throws Exception {
     Container container =
@@ -303,7 +310,7 @@ class DockerRuntimeTest {
     try {
       String format = "{{.State.Health.Status}} {{.State.Health.FailingStreak}}";
       while (!host.docker("inspect", "-f", format, id).matches("unhealthy ([4-9]|[1-9][0-9]+)")) {
-        Thread.onSpinWait(); // the streak goes on beyond the retries
+        Thread.onSpinWait(); // Wait until the failing streak exceeds the retries.
       }
 
       assertThat(await(runtime.recover())).isEmpty();
@@ -429,7 +436,8 @@ class DockerRuntimeTest {
     runtime.close();
     runtime = builder().admission(AdmissionPolicy.ALL).build();
     Container container = runtime.create(TestTask.of(spec).context());
-    await(container.prepare()); // not started: not every machine has all the rights to give
+    // The container is not started, because some machines cannot grant all privileges.
+    await(container.prepare());
     assertThat(inspect(container, "{{.HostConfig.Privileged}}")).isEqualTo("true");
   }
 
@@ -568,7 +576,7 @@ class DockerRuntimeTest {
     ByteArrayOutputStream task = new ByteArrayOutputStream();
     CollectedLog log = new CollectedLog();
     try (AutoCloseable reading = container.logs(LogOptions.FOLLOW, log)) {
-      log.awaitLine("ready\r"); // as terminals end their lines
+      log.awaitLine("ready\r"); // A terminal ends its lines with CR LF.
     }
     Interaction attached = container.attach(streams(task));
     attached.resize(new TerminalSize(101, 33));
@@ -661,7 +669,7 @@ class DockerRuntimeTest {
     }
   }
 
-  /** Loads an image that says it is for arm64, with files that can be executed. */
+  /** Loads an image with the files below {@code root}, and marks it as built for arm64. */
   private void foreign(String image, Path root) throws Exception {
     Path saved = Files.createDirectory(dir.resolve("saved"));
     String docker = "docker -H " + host.uri();
@@ -675,7 +683,8 @@ class DockerRuntimeTest {
                 + "/$(grep -oP '\"Config\":\"\\K[^\"]+' "
                 + saved
                 + "/manifest.json)",
-            "rm -f " + saved + "/index.json " + saved + "/oci-layout", // with the former digest
+            // These files still refer to the old digest.
+            "rm -f " + saved + "/index.json " + saved + "/oci-layout",
             docker + " rmi " + image,
             "tar -C " + saved + " -c . | " + docker + " load"));
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An engine that dies, hangs or comes back loses no task and no step. */
+/** Checks that no task or operation is lost when the engine dies, hangs or restarts. */
 @Tag("integration")
 @Timeout(240)
 class EngineOutageTest {
@@ -95,7 +95,8 @@ class EngineOutageTest {
       ProcessHandle.of(started.pid()).orElseThrow().destroyForcibly();
       HOSTS.engine(host, EngineAction.START);
 
-      // An engine whose containerd 2 was killed with it has lost the code, and says 255.
+      // If containerd 2 was killed with the engine, the exit code is lost and the engine reports
+      // 255.
       assertThat(await(container.exit()).code())
           .isIn(137, 255)
           .hasToString(host.docker("inspect", "-f", "{{.State.ExitCode}}", started.id()));

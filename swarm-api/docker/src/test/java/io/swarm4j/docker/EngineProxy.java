@@ -17,43 +17,43 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
 /**
- * Stands in front of an engine's socket and does to single requests what goes wrong in life. Each
- * connection carries one request, so that none passes by unseen.
+ * A proxy in front of a Docker Engine's socket that injects faults into individual requests. It
+ * forces one request per connection, so that it sees every request.
  */
 final class EngineProxy implements AutoCloseable {
   private static final int HALF_ANSWER = 150;
 
-  /** What becomes of a request. */
+  /** What the proxy does with a request. */
   sealed interface Fate {
-    /** It is answered as the engine does. */
+    /** Forwards the request and its response unchanged. */
     Fate PASS = new Pass();
 
-    /** Nothing reaches the engine, and the connection ends. */
+    /** Closes the connection without forwarding the request. */
     Fate CUT_BEFORE = new CutBefore();
 
-    /** The engine does it, and its answer is lost. */
+    /** Forwards the request, but drops the response. */
     Fate LOSE_ANSWER = new Answer(0);
 
-    /** The engine does it, and its answer breaks off. */
+    /** Forwards the request, but truncates the response. */
     Fate HALVE_ANSWER = new Answer(HALF_ANSWER);
 
     record Pass() implements Fate {}
 
     record CutBefore() implements Fate {}
 
-    /** Only so many bytes of the answer come through. */
+    /** Waits for the engine's whole response, and forwards only the given number of bytes. */
     record Answer(int bytes) implements Fate {}
 
-    /** The answer breaks off as soon as so many bytes of it have come through. */
+    /** Streams the response, and closes the connection after the given number of bytes. */
     record CutAfter(int bytes) implements Fate {}
 
-    /** The answer ends gracefully before it has begun. */
+    /** Responds with status 200 and an empty body, without forwarding the request. */
     record Empty() implements Fate {}
 
-    /** The engine says that it failed. */
+    /** Responds with status 500 and the given message, without forwarding the request. */
     record Refuse(String message) implements Fate {}
 
-    /** It reaches the engine once the gate opens. */
+    /** Delays the request until the latch is released. */
     record Hold(CountDownLatch gate) implements Fate {}
   }
 
@@ -64,7 +64,7 @@ final class EngineProxy implements AutoCloseable {
   private final List<SocketChannel> open = new CopyOnWriteArrayList<>();
   private volatile Function<String, Fate> rule = request -> Fate.PASS;
 
-  /** Listens at {@code socket} for an engine. */
+  /** Listens on {@code socket}, and forwards requests to the socket {@code engine}. */
   EngineProxy(Path socket, Path engine) throws IOException {
     this.socket = socket;
     this.engine = engine;
@@ -77,12 +77,15 @@ final class EngineProxy implements AutoCloseable {
     return EngineAddress.of("unix://" + socket);
   }
 
-  /** Decides over each request, such as {@code POST /v1.41/containers/create?name=a}. */
+  /**
+   * Sets the rule that maps each request line, such as {@code POST
+   * /v1.41/containers/create?name=a}, to its fate.
+   */
   void rule(Function<String, Fate> newRule) {
     rule = newRule;
   }
 
-  /** The requests so far. */
+  /** Returns the request lines that the proxy has received. */
   List<String> seen() {
     return seen;
   }
@@ -101,7 +104,7 @@ final class EngineProxy implements AutoCloseable {
         daemon(() -> serve(client));
       }
     } catch (IOException closed) {
-      // the test is over
+      // The proxy has been closed.
     }
   }
 
@@ -118,7 +121,7 @@ final class EngineProxy implements AutoCloseable {
       seen.add(request);
       act(rule.apply(request), client, back, oneRequest(text));
     } catch (IOException ended) {
-      // as connections do
+      // One side has closed the connection.
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -169,7 +172,9 @@ final class EngineProxy implements AutoCloseable {
     write(client, body);
   }
 
-  /** The head, as far as its empty line. */
+  /**
+   * Reads the request line and the headers. Returns an empty array if the connection ends first.
+   */
   private static byte[] head(SocketChannel client) throws IOException {
     ByteArrayOutputStream head = new ByteArrayOutputStream();
     ByteBuffer one = ByteBuffer.allocate(1);
@@ -202,7 +207,7 @@ final class EngineProxy implements AutoCloseable {
       }
       to.shutdownOutput();
     } catch (IOException ended) {
-      // as connections do
+      // One side has closed the connection.
     }
   }
 

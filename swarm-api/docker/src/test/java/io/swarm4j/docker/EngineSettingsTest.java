@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator has set for an engine holds for tasks, too. */
+/** Checks that the settings of the Docker daemon also apply to tasks. */
 class EngineSettingsTest {
   private static final EngineAddress REMOTE = EngineAddress.of("tcp://127.0.0.1:1");
 

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An engine whose disk is full says so, and works again when there is room. */
+/**
+ * Checks that a full disk on the engine is reported, and that tasks run again once space is freed.
+ */
 @Tag("integration")
 @Timeout(180)
 class FullDiskTest {
@@ -39,7 +41,9 @@ class FullDiskTest {
   @Order(2)
   static final DockerHosts HOSTS = DockerHosts.own(1, "--data-root", DISK.folder.toString());
 
-  /** A disk of 40 MB in memory, from before the engine starts until after it has ended. */
+  /**
+   * Mounts a 40 MB tmpfs before the engine starts, and unmounts it after the engine has stopped.
+   */
   private static final class SmallDisk implements BeforeAllCallback, AfterAllCallback {
     final Path folder =
         Path.of(
@@ -47,7 +51,8 @@ class FullDiskTest {
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-      if (Files.isWritable(Path.of("/proc/sys/kernel/hostname"))) { // without root the hosts skip
+      // Mounting needs root. Without root, HOSTS skips the tests.
+      if (Files.isWritable(Path.of("/proc/sys/kernel/hostname"))) {
         Files.createDirectory(folder);
         DockerHosts.run(
             List.of("mount", "-t", "tmpfs", "-o", "size=40m", "swarm4j", folder.toString()));
@@ -57,7 +62,8 @@ class FullDiskTest {
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
       if (Files.exists(folder)) {
-        DockerHosts.run(List.of("umount", "-l", folder.toString())); // gone when its engine is
+        // The lazy unmount completes once the engine has exited.
+        DockerHosts.run(List.of("umount", "-l", folder.toString()));
         Files.delete(folder);
       }
     }

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The task that stands for a client's container waits for that one's creation, not its start. */
+/**
+ * Checks that the placeholder task for a standalone container waits for the container to be
+ * created, and not for it to be started.
+ */
 @Tag("integration")
 @Timeout(120)
 class GuestContainerTest {
@@ -35,7 +38,9 @@ class GuestContainerTest {
   private final Host host = HOSTS.host(0);
   private final ImpatientTime time = new ImpatientTime();
 
-  /** Real time, but what is planned for a minute ahead happens when the test says so. */
+  /**
+   * Real time, except that timers with a delay of a minute fire only when the test triggers them.
+   */
   private static final class ImpatientTime implements Time {
     private final Time real = new RealTime();
     private final Queue<Runnable> later = new ConcurrentLinkedQueue<>();

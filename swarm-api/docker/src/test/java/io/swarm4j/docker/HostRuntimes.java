@@ -7,7 +7,10 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.testing.DockerHosts.Host;
 import java.nio.file.Path;
 
-/** The kernel's data plane on hosts that are network namespaces, driven from this JVM. */
+/**
+ * Creates runtimes with the kernel data plane for the test bed's hosts. The runtimes run in this
+ * JVM and enter the network namespace of their host.
+ */
 final class HostRuntimes {
 
   private HostRuntimes() {}
@@ -20,7 +23,10 @@ final class HostRuntimes {
         Ip.parse(host.address()));
   }
 
-  /** Sockets belong to the namespace of the thread that makes them. */
+  /**
+   * Moves the current thread into a network namespace, so that the sockets it creates belong to
+   * that namespace.
+   */
   static void enter(Path namespace) {
     NativeLibrary c = NativeLibrary.getInstance("c");
     int file = c.getFunction("open").invokeInt(new Object[] {namespace.toString(), 0});

@@ -30,7 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real {@code nft} and {@code ip} on a host that is a network namespace. */
+/**
+ * Tests the monitoring of kernel changes with the real {@code nft} and {@code ip} in a network
+ * namespace.
+ */
 @Tag("integration")
 @Timeout(180)
 class HostWatchTest {
@@ -88,7 +91,10 @@ class HostWatchTest {
         : KernelMonitor.ofRoutes(host, time, "test", loop);
   }
 
-  /** A change that is made too early goes untold, so each is made and undone until it is told. */
+  /**
+   * A monitor misses changes that are made before it is ready, so the test repeats each change
+   * until it is reported.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -181,7 +187,7 @@ class HostWatchTest {
     await(() -> monitors().isEmpty());
   }
 
-  /** A node with one monitor, in the namespace of the argument. */
+  /** A program that runs one monitor in the network namespace that its argument names. */
   static final class Node {
     public static void main(String[] args) throws IOException {
       Time time = new RealTime();

@@ -7,7 +7,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 
-/** What there is to see when traffic does not find its way, for the message of a test. */
+/** Collects diagnostics for the failure message of a test whose traffic did not arrive. */
 final class KernelEvidence {
   private static final String KERNEL =
       "for i in 'ip -o addr' 'ip route' 'ip neigh' 'ip -o link show type bridge_slave'"
@@ -16,7 +16,10 @@ final class KernelEvidence {
 
   private KernelEvidence() {}
 
-  /** Tasks, what the doctor finds, and of each host: who answers it, and its kernel's tables. */
+  /**
+   * Describes the tasks, the doctor's findings, and for each host the tasks that it can reach, its
+   * kernel tables and its containers.
+   */
   static String of(Swarm swarm, DockerHosts hosts) {
     StringBuilder text = new StringBuilder("\n=== tasks\n");
     StringBuilder probes = new StringBuilder();

@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What overlays carry, and what they keep apart. */
+/** Tests connectivity within overlay networks, and the isolation between them. */
 class KernelNetworksTest extends OnKernelPlane {
 
   @Test
@@ -80,7 +80,8 @@ class KernelNetworksTest extends OnKernelPlane {
 
   @Test
   void aTaskIsReachedAtOnceByAnAddressThatWasOnAnotherNodeBefore() {
-    // Eight addresses: three of nodes, four of the global service, and one that goes round.
+    // The range has eight addresses: three for the nodes, four for the global service, and one that
+    // is reused.
     IpPool narrow =
         new IpPool(Subnet.parse("10.0.4.0/24"), Subnet.parse("10.0.4.8/29"), null, Map.of());
     swarm
@@ -257,7 +258,10 @@ class KernelNetworksTest extends OnKernelPlane {
     remove("six");
   }
 
-  /** Who answers the first task of the service with IPv6, until so many have. */
+  /**
+   * Sends IPv6 requests from the task {@code six.1} until the given number of tasks have responded,
+   * and returns their names.
+   */
   private static TreeSet<String> byIpv6(String address, int tasks) {
     String six =
         "for i in $(seq 6); do timeout 5 wget -q -O - 'http://[" + address + "]/' || true; done";

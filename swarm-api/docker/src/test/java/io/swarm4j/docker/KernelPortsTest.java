@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Published ports: the routing mesh, and host mode. */
+/** Tests published ports, both through the routing mesh and in host mode. */
 class KernelPortsTest extends OnKernelPlane {
 
   @Test
@@ -243,7 +243,9 @@ class KernelPortsTest extends OnKernelPlane {
     remove("contested");
   }
 
-  /** Starts a service of which some ports cannot be opened on some nodes. */
+  /**
+   * Creates a service whose ports cannot be opened on every node, and waits until one task runs.
+   */
   private static void runPartly(ServiceSpec spec) {
     ServiceId id = swarm.services().create(spec).id();
     assertThat(
@@ -269,7 +271,8 @@ class KernelPortsTest extends OnKernelPlane {
       get(HOSTS.host(1), 5021);
       in("customer", 1, String.format(Locale.ROOT, AWAIT, "curl -sf http://counted/"));
       Usage running = swarm.services().usage("counted").total();
-      assertThat(running.connections()).isGreaterThanOrEqualTo(2); // a try may have timed out
+      // A retry after a timeout adds a connection.
+      assertThat(running.connections()).isGreaterThanOrEqualTo(2);
       assertThat(running.memoryBytes()).isPositive();
 
       get(HOSTS.host(2), 5021);

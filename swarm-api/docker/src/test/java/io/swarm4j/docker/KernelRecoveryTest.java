@@ -25,7 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Traffic goes on through changes and faults. */
+/** Checks that traffic keeps flowing during changes and faults. */
 class KernelRecoveryTest extends OnKernelPlane {
 
   @BeforeAll
@@ -47,7 +47,8 @@ class KernelRecoveryTest extends OnKernelPlane {
     String bridge = "s4jb" + swarm.networks().get("ingress").vni();
     String linkAddress = "ip -o link show " + bridge + " | grep -o 'ether [^ ]*'";
     String intended = host.shell(linkAddress);
-    host.shell("ip link set " + bridge + " address 7a:00:00:00:00:01"); // as after a reboot
+    // Simulate a reboot, after which the bridge has a different MAC address.
+    host.shell("ip link set " + bridge + " address 7a:00:00:00:00:01");
     swarm.nodes().join(NodeOptions.worker(worker));
     awaitState(worker, NodeState.READY);
     converged("balance");
@@ -221,7 +222,10 @@ class KernelRecoveryTest extends OnKernelPlane {
         .isTrue();
   }
 
-  /** Gets its first request when it listens: a container that runs may not yet. */
+  /**
+   * Returns a service with a health check, so that a task receives traffic only once it listens. A
+   * running container may not be listening yet.
+   */
   private static ServiceSpec shop() {
     HealthCheck listens =
         new HealthCheck(

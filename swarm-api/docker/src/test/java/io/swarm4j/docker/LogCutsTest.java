@@ -26,14 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A log that is followed goes on as long as its task runs, wherever the engine cuts it. */
+/**
+ * Checks that following a log continues for as long as the task runs, wherever the engine's stream
+ * breaks off.
+ */
 @Tag("integration")
 @Timeout(120)
 class LogCutsTest {
   private static final int CUTS = 7;
   private static final int LINES = 300;
 
-  /** Writes at once, then on a signal of its own, which is its end. */
+  /** A script that writes its lines at once, and writes one last line when it receives SIGTERM. */
   private static final String WRITER =
       "i=0; while [ $i -lt 300 ]; do echo $i; echo $i >&2; i=$((i+1)); done;"
           + " trap 'echo last; exit 0' TERM; echo ready; sleep 100000 & wait";
@@ -42,7 +45,10 @@ class LogCutsTest {
 
   @TempDir Path dir;
 
-  /** Lets the first requests for logs end early, each a little later than the one before. */
+  /**
+   * Cuts off the first log responses, each at a later position than the previous one. Returns the
+   * counter of log requests.
+   */
   private static AtomicInteger cut(EngineProxy proxy, int bytes, boolean inGoodOrder) {
     AtomicInteger requests = new AtomicInteger();
     proxy.rule(
@@ -76,7 +82,8 @@ class LogCutsTest {
   @Test
   void aLongLineShowsWithoutFurtherOutput() throws Exception {
     String writer =
-        "printf '%020000d\\n' 7; trap 'exit 0' TERM; sleep 100000 & wait"; // more than one piece
+        // The line is long enough for the engine to split it.
+        "printf '%020000d\\n' 7; trap 'exit 0' TERM; sleep 100000 & wait";
     try (DockerRuntime runtime =
         DockerRuntime.builder(new RealTime(), "log-cuts-test")
             .engine(EngineAddress.of(HOSTS.host(0).uri()))

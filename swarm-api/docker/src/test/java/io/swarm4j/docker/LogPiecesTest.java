@@ -36,7 +36,7 @@ class LogPiecesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\n", ""}) // the driver "local" leaves it out
+  @ValueSource(strings = {"\n", ""}) // The log driver "local" omits the newline.
   void aLineThatTheEngineKeepsInPiecesIsOneAgain(String end) {
     String piece = "x".repeat(16 * 1024);
     String later = AT.replace("16.8", "17.8");

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Three Docker hosts with the kernel's data plane, anew for each class of tests. The services
- * {@code customer} and {@code balance} run on the network {@code backend}; the second has port
- * 5000.
+ * Base class for tests of the kernel data plane. Each test class gets a new swarm on three Docker
+ * hosts. The services {@code customer} and {@code balance} run on the network {@code backend}, and
+ * {@code balance} publishes port 5000.
  */
 @Tag("integration")
 @Timeout(300)
@@ -64,9 +64,10 @@ abstract class OnKernelPlane {
   @BeforeAll
   static void start() {
     NODES.clear();
-    swarm = null; // the class may have been tried before
+    swarm = null; // A previous test class or attempt may have set this.
     HOSTS.host(0).shell("nft add table inet other");
-    HOSTS.all().forEach(host -> host.shell("iptables -w -P FORWARD DROP")); // as engines do
+    // Docker Engines set this policy too.
+    HOSTS.all().forEach(host -> host.shell("iptables -w -P FORWARD DROP"));
     Swarm.Builder builder =
         Swarm.builder()
             .name("kernel")
@@ -156,7 +157,7 @@ abstract class OnKernelPlane {
     }
   }
 
-  /** Runs a line in the container of a task. */
+  /** Runs a shell command in the container of the service's task in the given slot. */
   static String in(String service, int slot, String line) {
     return docker(service, slot, "exec", "sh", "-c", line);
   }
@@ -173,7 +174,10 @@ abstract class OnKernelPlane {
     return host(swarm.view().node(task.nodeId())).docker(words.toArray(String[]::new));
   }
 
-  /** Who answers a task, until so many have. */
+  /**
+   * Requests the URL from inside a task until the given number of tasks have responded, and returns
+   * their names.
+   */
   static TreeSet<String> answers(String service, int slot, String url, int tasks) {
     String six = "for i in $(seq 6); do curl -s -S -m 5 " + url + " || true; done";
     try {
@@ -184,11 +188,15 @@ abstract class OnKernelPlane {
     }
   }
 
-  /** Asks until so many have answered; says what there is to see if they do not. */
+  /**
+   * Repeats a request until the given number of tasks have responded, and returns their names.
+   * Otherwise fails with diagnostics from {@link KernelEvidence}.
+   */
   static TreeSet<String> answers(int tasks, String who, Supplier<String> question) {
     TreeSet<String> answered = new TreeSet<>();
     List<String> failures = new ArrayList<>();
-    Instant end = Instant.now().plusSeconds(120); // the evidence is lost if the test times out
+    // Give up before the test times out, because a timeout would lose the diagnostics.
+    Instant end = Instant.now().plusSeconds(120);
     for (int i = 0;
         i < MAX_ROUNDS && failures.size() < MAX_FAILURES && Instant.now().isBefore(end);
         i++) {
@@ -215,13 +223,16 @@ abstract class OnKernelPlane {
 
   static void everyNodeAnswers(int port) {
     for (Host host : HOSTS.all()) {
-      get(host, port); // it has time to open the port
+      get(host, port); // This waits until the node has opened the port.
       answers(3, host.name() + " port " + port, () -> ask(host, port));
       answers(3, host.name() + " itself", () -> host.shell("curl -sS -m 5 localhost:" + port));
     }
   }
 
-  /** What a machine is told that is no part of the swarm; a slow node has time to open the port. */
+  /**
+   * Requests a published port from outside the swarm, and retries while the node has not opened the
+   * port yet.
+   */
   static String get(Host host, int port) {
     String patience = "--retry 60 --retry-connrefused --retry-delay 1 --retry-max-time 60";
     try {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What Podman would drop or misread is refused. */
+/** Checks that mount options are rejected if Podman would ignore or misinterpret them. */
 class PodmanMountsTest {
   private static final EngineSettings NEAR = new EngineSettings("", 0, 0, true, DaemonOptions.NONE);
 

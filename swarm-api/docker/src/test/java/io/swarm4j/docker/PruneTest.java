@@ -15,7 +15,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What others remove while a task waits for its start is made again. */
+/**
+ * Checks that a task's container and network are recreated if they are pruned before the task
+ * starts.
+ */
 @Tag("integration")
 @Timeout(120)
 class PruneTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Logins as the docker command line stores them, for images of all registries. */
+/** Tests reading the registry credentials that the docker CLI has stored. */
 class StoredLoginsTest {
   @TempDir Path dir;
 
@@ -38,7 +38,7 @@ class StoredLoginsTest {
         .encodeToString(pair.getBytes(java.nio.charset.StandardCharsets.UTF_8));
   }
 
-  /** A helper that keeps one login. */
+  /** Writes a fake credential helper that knows the login of one registry. */
   private void helper(String name, String registry, String answer) throws IOException {
     Path script = dir.resolve("keep-" + name);
     Files.writeString(

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tasks that mount the socket of their engine. */
+/** Tests tasks that mount the Docker socket. */
 @Tag("integration")
 @Timeout(120)
 class SwarmSocketTest {

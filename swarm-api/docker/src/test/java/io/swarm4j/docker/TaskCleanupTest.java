@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The files and networks of a task go with it, and only with it. */
+/** Checks that a task's files and networks are removed with the task, and not earlier. */
 @Tag("integration")
 @Timeout(120)
 class TaskCleanupTest {

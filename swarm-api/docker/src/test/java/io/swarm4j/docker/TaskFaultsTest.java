@@ -24,21 +24,26 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an engine refuses is the typed reason of a task, comes again ever later, leaves nothing. */
+/**
+ * Checks that a task that the engine rejects gets a typed reason, is retried with growing delays,
+ * and leaves nothing behind.
+ */
 @Tag("integration")
 @Timeout(240)
 class TaskFaultsTest {
   private static final String OWNER = "task-faults-test";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  /** Waits longer from the second failure on. */
+  /** A restart policy that backs off from the second failure on. */
   private static final RestartPolicy QUICK =
       RestartPolicy.builder()
           .delay(Duration.ofMillis(100))
           .backoff(new Backoff(1, Duration.ofMinutes(5), Duration.ofMinutes(10)))
           .build();
 
-  /** Services that can not run, by name, and the words of their engine. */
+  /**
+   * The services that cannot run, each with the expected reason and part of the engine's message.
+   */
   private static final List<Broken> ALL =
       List.of(
           new Broken("registry", Reason.Image.class, "127.0.0.1:1"),
@@ -61,7 +66,9 @@ class TaskFaultsTest {
       return plain.withTask(plain.task().withContainer(container).withRestart(QUICK));
     }
 
-    /** Whether its tasks fail as they should, and their slot waits ever longer. */
+    /**
+     * Checks whether a task has failed for the expected reason, and its slot is in a crash loop.
+     */
     boolean isToldIn(View view) {
       List<Task> tasks = view.tasksOf(view.serviceNamed(name).id());
       Optional<Reason> failure =

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A run of wrk at a steady pace, some hundred requests a second, until it is ended. */
+/** Runs the load generator wrk at a steady rate of a few hundred requests per second. */
 final class Wrk {
   private static final Pattern REQUESTS = Pattern.compile("(\\d+) requests in");
 
@@ -31,7 +31,7 @@ final class Wrk {
         script);
   }
 
-  /** What it reports of all requests. */
+  /** Stops wrk and returns its report. */
   String end() throws IOException {
     new ProcessBuilder(List.of("kill", "-INT", Long.toString(process.pid()))).start();
     String report =
@@ -40,7 +40,7 @@ final class Wrk {
     return report;
   }
 
-  /** How many requests a report tells of. */
+  /** Returns the number of requests in a report. */
   static long requests(String report) {
     Matcher matcher = REQUESTS.matcher(report);
     return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a swarm can do and compose files have no keys for. */
+/** Tests the {@code x-} keys for features that standard compose files cannot express. */
 class ExtensionReaderTest {
 
   @Test

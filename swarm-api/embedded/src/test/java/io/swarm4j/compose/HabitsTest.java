@@ -15,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Habits of people who write stack files, one in each file: the service {@code written} has it, the
- * service {@code meant} says the same in plain words, and comments tell what is warned of.
+ * Tests common idioms in stack files, one per resource file. The service {@code written} uses the
+ * idiom, and the service {@code meant} spells out the equivalent. Comments in the file list the
+ * expected warnings.
  */
 class HabitsTest {
   private static final String WARNING = "# warning: ";
@@ -49,7 +50,7 @@ class HabitsTest {
                     .anySatisfy(warning -> assertThat(warning.toString()).contains(text)));
   }
 
-  /** All of its spec as text, without its name. */
+  /** Returns the service's spec as text, with its name replaced so that specs can be compared. */
   private static String service(Stack stack, String name) {
     return stack.services().stream()
         .filter(service -> service.name().equals("bakery_" + name))

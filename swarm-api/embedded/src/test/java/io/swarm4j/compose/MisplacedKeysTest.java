@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No key of ours, and no number that can be misread, is passed over in silence. */
+/** Checks that a misplaced Swarm4J key or an ambiguous number is never silently ignored. */
 class MisplacedKeysTest {
   @ParameterizedTest
   @CsvSource(

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 
-/** Whatever stands in a file, reading it ends in a stack or in a {@link ComposeException}. */
+/**
+ * Mutates compose files at random, and checks that reading them yields either a stack or a {@link
+ * ComposeException}.
+ */
 class MutationTest {
   private static final List<String> PIECES =
       List.of(
@@ -125,7 +128,7 @@ class MutationTest {
     return mutated.toString();
   }
 
-  /** Replaces the value of a line, which keeps the file well-formed more often. */
+  /** Replaces only the value in a line, which is more likely to leave the YAML well-formed. */
   private static void value(StringBuilder text, int near, String piece) {
     int colon = text.indexOf(": ", near);
     if (colon >= 0) {

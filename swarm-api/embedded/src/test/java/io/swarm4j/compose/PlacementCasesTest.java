@@ -50,9 +50,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules of placement, one case a line in {@code placement-cases.txt}: whether a service comes
- * from the Java API or a compose file, its tasks go to the same nodes, and wait for the same
- * reasons.
+ * Runs the placement cases in {@code placement-cases.txt}, one per line. A service must get the
+ * same nodes and the same pending reasons whether it is defined through the Java API or in a
+ * compose file.
  */
 class PlacementCasesTest {
   private static final Instant NOW = Instant.EPOCH;
@@ -79,7 +79,10 @@ class PlacementCasesTest {
     check(line, PlacementCasesTest::composed);
   }
 
-  /** Turns services into specs: by name the replicas, then the rules as words and texts. */
+  /**
+   * A way to define services. Converts the replica count and the rules of each named service into a
+   * spec.
+   */
   private interface Path {
     List<ServiceSpec> specs(Map<String, Wanted> services);
   }

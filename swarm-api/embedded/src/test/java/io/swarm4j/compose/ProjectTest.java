@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Files with the meaning that Docker Compose gives them. */
+/**
+ * Tests reading files with the semantics of Docker Compose instead of {@code docker stack deploy}.
+ */
 class ProjectTest {
   @TempDir Path folder;
 

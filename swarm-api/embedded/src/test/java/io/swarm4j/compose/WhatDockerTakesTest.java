@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Stack files that the docker CLI deploys are read, too, with a warning where something is lost.
+ * Checks that stack files that the docker CLI deploys are accepted, with a warning for each setting
+ * that is dropped.
  */
 class WhatDockerTakesTest {
 

@@ -7,7 +7,7 @@ import io.swarm4j.model.ServiceSpec;
 import java.util.List;
 import java.util.Map;
 
-/** Short forms to read compose texts in tests; the stack is called {@code s}. */
+/** Helpers that read compose files from strings. The stack is always named {@code s}. */
 final class Yml {
   private Yml() {}
 
@@ -20,7 +20,7 @@ final class Yml {
         "c.yml", text, ComposeOptions.builder("s").environment(environment).build());
   }
 
-  /** The service {@code web} with further keys in flow style. */
+  /** Reads a service {@code web} with the given additional keys in YAML flow style. */
   static ServiceSpec web(String keys) {
     return read(webText(keys)).services().get(0);
   }
@@ -29,7 +29,7 @@ final class Yml {
     return web(keys).task().container();
   }
 
-  /** What is refused of the service {@code web} with further keys where the caller is strict. */
+  /** Returns the errors that strict mode reports for a service {@code web} with the given keys. */
   static List<String> webFaults(String keys) {
     return faults(webText(keys));
   }
@@ -38,7 +38,7 @@ final class Yml {
     return faults(text, true);
   }
 
-  /** What is refused even of those who are not strict. */
+  /** Returns the errors that are reported even without strict mode. */
   static List<String> refusals(String text) {
     return faults(text, false);
   }
@@ -51,7 +51,7 @@ final class Yml {
     return refused == null ? List.of() : refused.getMessage().lines().toList();
   }
 
-  /** What is accepted with a warning. */
+  /** Returns the warnings for a file that is accepted. */
   static List<String> warnings(String text) {
     return read(text).warnings().stream().map(Warning::toString).toList();
   }

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The moments of forming a cluster that matter most; the scenario "cluster" draws all others. */
+/**
+ * Tests the critical interleavings of cluster formation. The simulation scenario "cluster" explores
+ * the others at random.
+ */
 class ClusterFormationTest {
   private SimulatedCluster cluster;
   private SimulatedMembers members;
@@ -146,7 +149,10 @@ class ClusterFormationTest {
         .containsExactly("m1", "m4");
   }
 
-  /** The simulator fails if the successor of the fenced task starts while that runs. */
+  /**
+   * The simulator fails the test if the fenced task's successor starts while the task is still
+   * running.
+   */
   @Test
   void theFencedTaskOfAReplacedNodeThatIsOnlyCutOffKeepsItsSlotUntilItHasEnded() {
     cluster =

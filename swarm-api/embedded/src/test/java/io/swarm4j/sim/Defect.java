@@ -43,9 +43,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-/** Mistakes that an engine could make, built into one on purpose; the simulator must find each. */
+/**
+ * Bugs that are deliberately injected into the orchestrator, to check that the simulator detects
+ * each of them.
+ */
 enum Defect {
-  /** Addresses of tasks that have ended are never given to others. */
+  /** The addresses of ended tasks are never released. */
   FORGETS_TO_FREE_ADDRESSES {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -55,7 +58,7 @@ enum Defect {
     }
   },
 
-  /** A component fails once, so that all start afresh. */
+  /** A reconciler throws once, which restarts all reconcilers. */
   FAILS_ONCE {
     @Override
     List<Reconciler> more() {
@@ -71,7 +74,7 @@ enum Defect {
     }
   },
 
-  /** A task starts although the one before it in its slot has not ended. */
+  /** A task starts before the previous task of its slot has ended. */
   RESTARTS_INTO_A_USED_SLOT {
     @Override
     List<Reconciler> more() {
@@ -84,7 +87,7 @@ enum Defect {
     }
   },
 
-  /** A fenced task starts before the one on a lost node must have ended. */
+  /** A fenced task starts while its predecessor on a lost node may still be running. */
   OVERTAKES_A_FENCE(Scenarios.workloads()) {
     @Override
     List<Reconciler> more() {
@@ -92,7 +95,7 @@ enum Defect {
     }
   },
 
-  /** The removal of a node ends its fenced tasks in the state, although it was not forced. */
+  /** Removing a node without force marks its fenced tasks as ended. */
   TRUSTS_A_REMOVAL(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
     @Override
     List<Reconciler> more() {
@@ -103,7 +106,10 @@ enum Defect {
     }
   },
 
-  /** A fenced task has ended once a process with the identity of its node does not list it. */
+  /**
+   * A fenced task is marked as ended as soon as any process with its node's identity does not
+   * report it.
+   */
   TRUSTS_A_COPIED_DISK(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
     @Override
     List<Reconciler> more() {
@@ -111,7 +117,10 @@ enum Defect {
     }
   },
 
-  /** A restored swarm starts fenced tasks without waiting for the leases that were lost. */
+  /**
+   * A restored swarm starts fenced tasks without waiting for the leases from before the restore to
+   * expire.
+   */
   FORGETS_LOST_LEASES(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
     @Override
     List<Reconciler> more() {
@@ -125,7 +134,7 @@ enum Defect {
               }));
     }
   },
-  /** Leases are counted on the wall clock. */
+  /** Leases are measured with the wall clock instead of the monotonic clock. */
   COUNTS_LEASES_ON_THE_WALL_CLOCK(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
     @Override
     Loop agentLoop(Loop loop) {
@@ -133,7 +142,7 @@ enum Defect {
     }
   },
 
-  /** A lease that has run out during a pause is still held afterwards, and is renewed. */
+  /** A lease that expired while the process was paused still counts as held, and is renewed. */
   KEEPS_A_LEASE_THROUGH_A_PAUSE(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
     @Override
     Loop agentLoop(Loop loop) {
@@ -141,7 +150,7 @@ enum Defect {
     }
   },
 
-  /** Entries of a leader that was replaced are taken like any other. */
+  /** Log entries from a deposed leader are applied like any others. */
   SKIPS_THE_FENCING_CHECK {
     @Override
     Log log(Log log) {
@@ -149,7 +158,10 @@ enum Defect {
     }
   },
 
-  /** Empty members found a swarm although their cluster exists, where their names do not lead. */
+  /**
+   * Members with empty disks found a new swarm although their cluster still exists, because the DNS
+   * name no longer leads to it.
+   */
   FOUNDS_BEHIND_A_SWITCHED_NAME(ClusterStory.scenario(false)) {
     @Override
     String rule() {
@@ -165,7 +177,7 @@ enum Defect {
     }
   },
 
-  /** Ended tasks are kept for ever. */
+  /** Ended tasks are never deleted. */
   FORGETS_TO_REAP {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -175,7 +187,7 @@ enum Defect {
     }
   },
 
-  /** One manager misses an entry now and then. */
+  /** A manager occasionally skips a log entry. */
   LOSES_AN_ENTRY {
     @Override
     Log log(Log log) {
@@ -183,7 +195,7 @@ enum Defect {
     }
   },
 
-  /** Nodes get more than they have room for. */
+  /** The scheduler assigns more tasks to a node than its resources allow. */
   IGNORES_CAPACITY(Scenarios.rescheduleStorm()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -193,7 +205,7 @@ enum Defect {
     }
   },
 
-  /** The scheduler has no gate for quotas. */
+  /** The scheduler ignores the quotas of scopes. */
   IGNORES_QUOTAS(Scenarios.tenants(), QuotasAreKept.NAME) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -203,7 +215,7 @@ enum Defect {
     }
   },
 
-  /** A task that can not be placed does not say why. */
+  /** A task that cannot be placed has no reason in its status. */
   LEAVES_TASKS_SILENT {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -213,7 +225,7 @@ enum Defect {
     }
   },
 
-  /** A task that was assigned is moved to another node. */
+  /** A running task is reassigned to another node. */
   MOVES_TASKS {
     @Override
     List<Reconciler> more() {
@@ -251,7 +263,7 @@ enum Defect {
     }
   },
 
-  /** Ended tasks come alive again. */
+  /** A failed task returns to the running state. */
   REVIVES_A_TASK {
     @Override
     Log log(Log log) {
@@ -259,7 +271,7 @@ enum Defect {
     }
   },
 
-  /** An update ends all old tasks at once, whatever its policy says. */
+  /** An update stops all old tasks at once, regardless of its policy. */
   UPDATES_ALL_AT_ONCE(Scenarios.updateUnderNodeLoss()) {
     @Override
     List<Reconciler> more() {
@@ -267,7 +279,7 @@ enum Defect {
     }
   },
 
-  /** What a job has completed is done once more. */
+  /** A job repeats tasks that have already completed. */
   REPEATS_COMPLETED_WORK(Scenarios.workloads()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -285,7 +297,7 @@ enum Defect {
     }
   },
 
-  /** Drains count as crashes once another manager leads. */
+  /** After a leader change, tasks that were stopped by a drain count as crashed. */
   COUNTS_DRAINS_AS_CRASHES(Drains.scenario()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -295,7 +307,9 @@ enum Defect {
     }
   },
 
-  /** A slot that was given up stays so, whatever release follows. */
+  /**
+   * A slot that has exhausted its restart attempts stays empty even after the service is updated.
+   */
   LEAVES_WHAT_WAS_GIVEN_UP(Scenarios.operations()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -305,7 +319,7 @@ enum Defect {
     }
   },
 
-  /** A failed update goes back to the spec before the last change, whether that worked or not. */
+  /** A failed update rolls back to the previous spec, even if that spec had failed too. */
   GOES_BACK_TO_WHAT_FAILED(Scenarios.operations()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -315,7 +329,7 @@ enum Defect {
     }
   },
 
-  /** A secret is removed that only the release before needs, to which an update may go back. */
+  /** A secret is removed although a rollback would still need it. */
   REMOVES_WHAT_THE_WAY_BACK_NEEDS(Scenarios.operations()) {
     @Override
     List<Reconciler> more() {
@@ -323,7 +337,7 @@ enum Defect {
     }
   },
 
-  /** An update waits for ever for a task that has no place. */
+  /** An update waits forever for a task that no node can run. */
   WAITS_FOR_A_TASK_WITHOUT_PLACE(Scenarios.operations()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -333,7 +347,7 @@ enum Defect {
     }
   },
 
-  /** An update leaves out what is on a node that was paused when it began. */
+  /** An update never replaces the tasks on a node that was paused when the update began. */
   FORGETS_PAUSED_NODES(Scenarios.operations(), 13) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -343,7 +357,10 @@ enum Defect {
     }
   },
 
-  /** A slot's next task waits a minute for the one before, however long that may take to end. */
+  /**
+   * A task starts after waiting one minute for its predecessor, even if the predecessor is still
+   * stopping.
+   */
   TIMES_OUT_ON_A_SLOW_STOP(Scenarios.operations(), 38) {
     @Override
     List<Reconciler> more() {
@@ -351,7 +368,9 @@ enum Defect {
     }
   },
 
-  /** Each move may cost its service a task, whatever else is missing. */
+  /**
+   * Each move may stop a task, regardless of how many other tasks of the service are unavailable.
+   */
   COUNTS_A_BUDGET_FOR_EACH_MOVE(Scenarios.moves()) {
     @Override
     List<Reconciler> more() {
@@ -359,7 +378,7 @@ enum Defect {
     }
   },
 
-  /** A task makes way for a successor that has started and does not do its work yet. */
+  /** A task is stopped as soon as its successor is starting, before the successor can serve. */
   TRUSTS_A_SUCCESSOR_TOO_EARLY(Scenarios.moves()) {
     @Override
     List<Reconciler> more() {
@@ -367,7 +386,10 @@ enum Defect {
     }
   },
 
-  /** Only the tasks of a slot know where its data is, so that scaling to zero forgets it. */
+  /**
+   * A slot's claim on its volume is dropped with its tasks, so scaling to zero loses track of the
+   * data.
+   */
   FORGETS_VOLUMES_WITH_THEIR_TASKS(Scenarios.volumes()) {
     @Override
     List<Reconciler> more() {
@@ -375,7 +397,10 @@ enum Defect {
     }
   },
 
-  /** A task that waits for the node of its volume waits on when the policy has changed. */
+  /**
+   * A task keeps waiting for the node of its volume after the policy has stopped requiring that
+   * node.
+   */
   WAITS_FOR_DATA_THAT_IS_NOT_REQUIRED(Scenarios.volumes()) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -385,7 +410,7 @@ enum Defect {
     }
   },
 
-  /** Scaling down takes tasks that wait for their turn after a crash for healthy ones. */
+  /** Scaling down treats tasks that are waiting to restart after a crash as healthy. */
   KEEPS_THE_BROKEN_ONES(Scenarios.operations(), 82) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -395,7 +420,7 @@ enum Defect {
     }
   },
 
-  /** The last status of a task counts though its node is not connected. */
+  /** Convergence trusts the last status of a task whose node is disconnected. */
   TRUSTS_A_DISCONNECTED_NODE(ConvergenceInvariants.AWAIT) {
     @Override
     boolean isConverged(SimulatedParts sound, View view, Service service, Instant now) {
@@ -403,7 +428,7 @@ enum Defect {
     }
   },
 
-  /** What ran in a previous incarnation of a node counts once the node is back. */
+  /** When a node restarts, the tasks that ran before the restart still count as running. */
   TRUSTS_AN_EARLIER_LIFE(ConvergenceInvariants.AWAIT) {
     @Override
     ToManager message(ToManager message) {
@@ -413,7 +438,7 @@ enum Defect {
     }
   },
 
-  /** A node that shuts down does not say which tasks it has ended. */
+  /** A node that shuts down does not report the tasks that it has stopped. */
   SHUTS_DOWN_IN_SILENCE(ConvergenceStory.CLOSED) {
     @Override
     ToManager message(ToManager message) {
@@ -423,7 +448,7 @@ enum Defect {
     }
   },
 
-  /** A task counts before it listens. */
+  /** A task counts as running before it listens on its port. */
   TRUSTS_A_CLOSED_PORT(ConvergenceInvariants.AWAIT) {
     @Override
     List<Reconciler> more() {
@@ -431,7 +456,7 @@ enum Defect {
     }
   },
 
-  /** A task counts after a moment, however often those before it have crashed. */
+  /** A task counts as stable after a moment, however often its predecessors have crashed. */
   TRUSTS_A_CRASH_LOOP(ConvergenceStory.CRASHES) {
     @Override
     boolean isConverged(SimulatedParts sound, View view, Service service, Instant now) {
@@ -439,7 +464,7 @@ enum Defect {
     }
   },
 
-  /** An update is completed by tasks that wait for a node. */
+  /** An update completes although its new tasks are still waiting for a node. */
   COMPLETES_AN_UPDATE_WITHOUT_A_TASK(ConvergenceInvariants.UPDATE) {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -449,7 +474,9 @@ enum Defect {
     }
   },
 
-  /** With start-first, the old task ends as soon as the new one has started. */
+  /**
+   * A start-first update stops the old task as soon as the new task has started, before it listens.
+   */
   ENDS_THE_OLD_TASK_TOO_EARLY(ConvergenceInvariants.HANDOVER) {
     @Override
     List<Reconciler> more() {
@@ -467,7 +494,7 @@ enum Defect {
     }
   },
 
-  /** An update waits for ever for the address that the old task has. */
+  /** An update waits forever for an address that the old task still holds. */
   WAITS_FOR_ITS_OWN_ADDRESS("converge within a bound") {
     @Override
     Reconciler sabotage(Reconciler component) {
@@ -485,7 +512,7 @@ enum Defect {
     this(Scenarios.anything());
   }
 
-  /** A mistake in what the swarm claims, which has to break the named rule. */
+  /** Creates a defect in the reporting of convergence, which must violate the named invariant. */
   Defect(String rule) {
     this(Scenarios.convergence(), rule);
   }
@@ -501,10 +528,10 @@ enum Defect {
   }
 
   /**
-   * A mistake that takes some luck to be seen.
+   * Creates a defect that only a few seeds reveal.
    *
-   * @param scenario stories in which it shows
-   * @param firstSeed where to begin, so that the search is short
+   * @param scenario the scenario that can reveal the defect
+   * @param firstSeed the seed at which the search starts, chosen to keep the search short
    */
   Defect(Scenario scenario, long firstSeed) {
     this.scenario = scenario;
@@ -516,7 +543,10 @@ enum Defect {
     return scenario;
   }
 
-  /** Part of the name of the invariant that finds it; empty if any may. */
+  /**
+   * Returns part of the name of the invariant that must detect this defect, or an empty string if
+   * any invariant may.
+   */
   String rule() {
     return rule;
   }
@@ -553,7 +583,7 @@ enum Defect {
     return gate;
   }
 
-  /** The whole engine with this defect. */
+  /** Returns the simulated orchestrator with this defect injected. */
   SimulatedParts engine() {
     SimulatedEngine sound = new SimulatedEngine();
     return new SimulatedParts() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The simulator finds what is built into the engine on purpose, and shows it briefly. */
+/** Checks that the simulator detects each injected {@link Defect}, and reports it concisely. */
 @Tag("slow")
 class DefectsTest {
   private static final long MAX_SEEDS = 1_000;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A leader that cannot write gives way to managers that can. */
+/** Checks that a leader whose disk fails hands the leadership to a manager that can still write. */
 class DiskFaultsTest {
 
   private final SimulatedCluster cluster =

@@ -6,7 +6,9 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import java.util.concurrent.CompletionStage;
 
-/** A log that gets between another one and its replica. */
+/**
+ * Base class for logs that intercept the terms and entries that a real log delivers to its replica.
+ */
 abstract class DisturbedLog implements Log {
   private final Log real;
 

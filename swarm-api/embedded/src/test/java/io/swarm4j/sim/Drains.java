@@ -5,7 +5,7 @@ import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
 
-/** A story in which tasks have to move, another manager takes over, and some tasks crash. */
+/** A simulation scenario that drains nodes, changes the leader and then crashes some tasks. */
 final class Drains {
   private Drains() {}
 

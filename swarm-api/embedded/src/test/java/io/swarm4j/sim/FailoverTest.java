@@ -27,9 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The promise of a failover time. The simulator checks at each start of a fenced task that its
- * predecessor has really ended; the tasks here ignore their stop signal unless a test says
- * otherwise.
+ * Tests the guaranteed failover time. Whenever a fenced task starts, the simulator checks that its
+ * predecessor has really ended. The tasks ignore their stop signal unless a test says otherwise.
  */
 class FailoverTest {
   private static final Duration FAILOVER = ofSeconds(2);
@@ -46,7 +45,9 @@ class FailoverTest {
     PARTITION((cluster, name) -> cluster.network().partition(List.of(name), cluster.machines())),
     MUTE((cluster, name) -> cluster.network().mute(name)),
     DEAF((cluster, name) -> cluster.network().deafen(name)),
-    /** The leader sees the connection close, while the node lives on behind a partition. */
+    /**
+     * The leader sees the connection close, but the node keeps running behind a network partition.
+     */
     RESET(
         (cluster, name) -> {
           cluster.machine(name).link.close();
@@ -91,7 +92,7 @@ class FailoverTest {
         .orElseThrow();
   }
 
-  /** What really runs on the other machines. */
+  /** Returns the tasks that actually run on all machines except the lost ones. */
   private static List<TaskId> runningBeside(SimulatedCluster cluster, String... lost) {
     List<TaskId> running = new ArrayList<>();
     for (String machine : cluster.running()) {
@@ -119,7 +120,10 @@ class FailoverTest {
     assertThat(slots).hasSize(SHARDS).doesNotHaveDuplicates();
   }
 
-  /** The moments cover a whole heartbeat period; each has other election times, by its seed. */
+  /**
+   * The moments of the loss cover a whole heartbeat period. Each moment uses its own seed, and
+   * therefore different election times.
+   */
   @ParameterizedTest
   @EnumSource
   void fencedTasksRunElsewhereInTimeWheneverAMemberIsLost(Loss loss) {

@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** A loop whose monotonic clock is none. */
+/** A loop whose monotonic clock is deliberately broken. */
 record FaultyClock(Loop loop, LongSupplier nanos) implements Loop {
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** It follows the steps of the wall clock. */
+  /** Returns a loop whose monotonic clock follows the wall clock, including its jumps. */
   static Loop ofTheWall(Loop loop) {
     return new FaultyClock(loop, () -> Duration.between(Instant.EPOCH, loop.now()).toNanos());
   }
 
-  /** It misses the time for which its process is paused. */
+  /** Returns a loop whose monotonic clock stands still while its process is paused. */
   static Loop blindToPauses(Loop loop) {
     PausableLoop process = (PausableLoop) loop;
     AtomicLong missed = new AtomicLong();

@@ -8,11 +8,14 @@ import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import java.util.function.UnaryOperator;
 
-/** Logs that do not hand on what they were given. */
+/** Logs that deliberately drop or alter the entries that they deliver. */
 final class FaultyLogs {
   private FaultyLogs() {}
 
-  /** Takes every entry for one of the newest term. */
+  /**
+   * A log that labels every entry with the newest term, so that a deposed leader's entries are
+   * accepted.
+   */
   static final class UnfencedLog extends DisturbedLog {
     private long newest;
 
@@ -22,7 +25,7 @@ final class FaultyLogs {
 
     @Override
     protected void term(Replica replica, long term) {
-      // nobody is told
+      // The replica is deliberately not told about new terms.
     }
 
     @Override
@@ -33,7 +36,7 @@ final class FaultyLogs {
     }
   }
 
-  /** Drops an entry of every fifty. */
+  /** A log that drops every fiftieth entry. */
   static final class LossyLog extends DisturbedLog {
     private int count;
 
@@ -49,7 +52,7 @@ final class FaultyLogs {
     }
   }
 
-  /** Brings a task that has ended back on its next change. */
+  /** A log that rewrites some failed tasks as running. */
   static final class RevivingLog extends DisturbedLog {
     RevivingLog(Log log) {
       super(log);

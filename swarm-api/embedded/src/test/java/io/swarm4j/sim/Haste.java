@@ -12,10 +12,10 @@ import io.swarm4j.store.Transaction;
 import java.util.List;
 
 /**
- * A component that ends a task that moves too early.
+ * A faulty reconciler that stops a moving task before its successor is ready.
  *
- * @param startsFirst which moves it spoils
- * @param state how far their successors have come by then
+ * @param startsFirst whether the reconciler affects start-first moves or stop-first moves
+ * @param state the successor's state at which the old task is stopped
  */
 record Haste(boolean startsFirst, TaskState state) implements Reconciler {
 

@@ -11,7 +11,7 @@ import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.util.List;
 
-/** A component that lets each task run which has waited for its predecessor for a minute. */
+/** A faulty reconciler that starts a task once it has waited a minute for its predecessor. */
 final class Impatience implements Reconciler {
   private static final Duration TIMEOUT = Duration.ofSeconds(61);
 

@@ -45,7 +45,10 @@ class InvariantsTest {
     }
   }
 
-  /** What a node gets is checked as it arrives; a task that is bound to it is not enough. */
+  /**
+   * The invariant checks each secret as it arrives at a node. The node must have been assigned the
+   * task, and not merely be bound to it.
+   */
   @Test
   void aNewVersionOfASecretReachesNoNodeThatWasNotAssignedTheTask() {
     SimulationOptions options = SimulationOptions.of(new SimulatedEngine()).workers(2).build();

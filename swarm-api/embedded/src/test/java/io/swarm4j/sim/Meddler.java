@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/** A component that changes each task once. */
+/** A faulty reconciler that applies a function to tasks, and changes each task at most once. */
 record Meddler(BiFunction<Task, Transaction, Task> change, Set<TaskId> done) implements Reconciler {
 
   Meddler(BiFunction<Task, Transaction, Task> change) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The same seeds give the same traces in another process, which salts its hash tables otherwise,
- * and on every other JDK that is installed beside the one of this build.
+ * Checks that a seed gives the same trace in another process, whose hash tables iterate in a
+ * different order, and on every other installed JDK.
  */
 @Tag("slow")
 class OtherJavaTest {
@@ -64,7 +64,7 @@ class OtherJavaTest {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
-      if (ours == null) { // while the other process computes
+      if (ours == null) { // Compute the expected hashes while the other process runs.
         ours = TraceHashes.all();
       }
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);

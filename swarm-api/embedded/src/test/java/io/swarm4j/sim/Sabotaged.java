@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** A component that sees and writes something else than there is. */
+/**
+ * Wraps a reconciler and falsifies its inputs and outputs. Changes that match {@code unseen} are
+ * hidden from it, {@code sight} rewrites the objects that it reads, and {@code hand} rewrites the
+ * objects that it writes.
+ */
 record Sabotaged(
     Reconciler component,
     Predicate<Change> unseen,

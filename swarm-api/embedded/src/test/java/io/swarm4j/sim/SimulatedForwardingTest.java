@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Followers of a simulated swarm forward writes by the rules that nodes use. */
+/** Checks that simulated followers forward writes by the same rules as real nodes. */
 class SimulatedForwardingTest {
   private static final int WRITES = 60;
 
@@ -35,7 +35,10 @@ class SimulatedForwardingTest {
     return cluster;
   }
 
-  /** Appends to a label: a lost update loses a number, and a repeated one doubles it. */
+  /**
+   * Appends a number to a label, so that a lost or repeated write shows up as a missing or
+   * duplicate number.
+   */
   private static CompletableFuture<Service> append(SimulatedCluster cluster, int number) {
     return cluster
         .requests()

@@ -45,7 +45,7 @@ class StoriesTest {
     }
   }
 
-  /** Each of these seeds once showed a mistake of the engine. */
+  /** Replays seeds that once revealed a bug. */
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
     "releases, 171, a successor of an earlier roll-out stayed beside the stable task",

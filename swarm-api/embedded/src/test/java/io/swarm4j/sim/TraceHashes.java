@@ -4,9 +4,12 @@ import io.swarm4j.internal.SimulatedEngine;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The hashes of the traces of every scenario's first seeds; also as a program. */
+/**
+ * Computes the trace hashes for the first seeds of every scenario. This class can also run as a
+ * program.
+ */
 final class TraceHashes {
-  /** What tells a hash from a line of log. */
+  /** The prefix that distinguishes a hash from log output. */
   static final String MARK = "hash ";
 
   private static final int SEEDS = 3;
@@ -24,7 +27,7 @@ final class TraceHashes {
     return hashes;
   }
 
-  /** Prints them, one a line. */
+  /** Prints the hashes, one per line. */
   public static void main(String[] arguments) {
     all().forEach(System.out::println);
   }

@@ -25,7 +25,9 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The check of histories finds mistakes that are built into the way of writes on purpose. */
+/**
+ * Checks that the history checker detects bugs that are deliberately injected into the write path.
+ */
 class WriteDefectsTest {
   @Test
   void aFollowerThatAnswersFromItsCopyIsFound() {
@@ -90,7 +92,9 @@ class WriteDefectsTest {
     }
   }
 
-  /** A follower confirms a request that changes nothing in its copy. */
+  /**
+   * A follower that confirms a request by itself if the request changes nothing in its own replica.
+   */
   private static final class AnswersFromItsCopy extends Defective {
     AnswersFromItsCopy(ReplicaBackend sound) {
       super(sound);
@@ -111,7 +115,10 @@ class WriteDefectsTest {
     }
   }
 
-  /** A leader commits the requests of one moment in one revision, whatever they write. */
+  /**
+   * A leader that commits simultaneous requests in one revision, even if they write the same
+   * object.
+   */
   private static final class SharesRevisions extends Defective {
     private final List<Held<?>> held = new ArrayList<>();
 

@@ -21,7 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Chromium without a window, through WebDriver. */
+/** Controls a headless Chromium through WebDriver. */
 final class Browser implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -69,7 +69,10 @@ final class Browser implements AutoCloseable {
     return false;
   }
 
-  /** The driver takes one free port of IPv6 for IPv4, too, and ends if that is not free there. */
+  /**
+   * Starts the browser. The start is retried, because chromedriver picks a free IPv6 port and exits
+   * if the same IPv4 port is in use.
+   */
   static Browser start(Path folder) {
     List<String> said = new ArrayList<>();
     try {
@@ -96,7 +99,7 @@ final class Browser implements AutoCloseable {
     send("POST", "session/" + session + "/url", MAPPER.createObjectNode().put("url", address));
   }
 
-  /** Makes the window as wide as that of a phone or screen, with light or dark colours. */
+  /** Emulates a screen of the given width, with the colour scheme "light" or "dark". */
   void show(int width, String colours) {
     ObjectNode size = MAPPER.createObjectNode().put("width", width).put("height", 850);
     command(
@@ -116,7 +119,10 @@ final class Browser implements AutoCloseable {
     send("POST", "session/" + session + "/goog/cdp/execute", request);
   }
 
-  /** Presses a key, such as {@code \\uE004} for the tabulator, where the focus is. */
+  /**
+   * Sends a key press to the focused element. Special keys use WebDriver's codes, such as U+E004
+   * for Tab.
+   */
   void press(String key) {
     ObjectNode request = MAPPER.createObjectNode();
     ObjectNode keyboard =
@@ -127,7 +133,7 @@ final class Browser implements AutoCloseable {
     send("POST", "session/" + session + "/actions", request);
   }
 
-  /** Runs a script; its value. */
+  /** Runs a script in the page and returns its result. */
   JsonNode run(String script) {
     ObjectNode request = MAPPER.createObjectNode().put("script", script);
     request.putArray("args");
@@ -145,7 +151,7 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Takes a picture of the page, into the build folder. */
+  /** Saves a screenshot in the build directory. */
   void screenshot(String name) {
     byte[] png =
         Base64.getDecoder()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whether the page can be read and used: on phones, in the dark, by keyboard, and when full. */
+/** Checks that the dashboard is usable on phones, in dark mode, by keyboard and with many tasks. */
 @Timeout(180)
 @Tag("integration")
 class DashboardLooksTest {
@@ -29,7 +29,9 @@ class DashboardLooksTest {
   private static final String ENTER = "\uE007";
   private static final String ESCAPE = "\uE00C";
 
-  /** Lists texts whose colour has less contrast to what is behind them than WCAG 2 asks for. */
+  /**
+   * A script that lists the texts whose contrast with their background is below the WCAG 2 minimum.
+   */
   private static final String PALE =
       """
       const canvas = document.createElement('canvas').getContext('2d', { willReadFrequently: true });
@@ -129,10 +131,10 @@ class DashboardLooksTest {
 
   @Test
   void theKeyboardLeadsFromTaskToTask() {
-    create("web", "app", 62); // two on each node
+    create("web", "app", 62); // This puts two tasks on each node.
     swarm
         .services()
-        .awaitConverged("web", Duration.ofSeconds(60)); // no tile comes or goes from now on
+        .awaitConverged("web", Duration.ofSeconds(60)); // From here on, the set of tiles is stable.
     open();
     browser.run("document.querySelector('#nodes h3 a').focus()");
 
@@ -146,7 +148,7 @@ class DashboardLooksTest {
     await("!document.querySelector('dialog').open");
     assertThat(focused()).startsWith("● web.").isNotEqualTo(first);
     browser.press(TAB);
-    assertThat(focused()).isEqualTo("w1"); // the next node
+    assertThat(focused()).isEqualTo("w1"); // Tab has moved on to the next node.
   }
 
   @Test

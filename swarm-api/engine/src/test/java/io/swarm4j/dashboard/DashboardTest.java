@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page in a browser without a window. */
+/** Tests the dashboard in a headless browser. */
 @Timeout(180)
 @Tag("integration")
 class DashboardTest {
@@ -68,7 +68,8 @@ class DashboardTest {
             .openTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .start();
     browser = Browser.start(folder);
-    browser.open(api.hosts().get(0).replace("tcp:", "http:")); // which leads to the page
+    // The root URL leads to the dashboard.
+    browser.open(api.hosts().get(0).replace("tcp:", "http:"));
   }
 
   @AfterEach
@@ -99,7 +100,7 @@ class DashboardTest {
     await("document.querySelectorAll('#nodes .tile[data-tone=good]').length === 5");
     await("document.querySelector('#services .count').textContent === '5/5'");
     browser.screenshot("dashboard.png");
-    swarm.nodes().halt("w2"); // whose task is not known to run any more
+    swarm.nodes().halt("w2"); // The state of this node's tasks becomes unknown.
     await("!!document.querySelector('.node:not([data-status=ready]) .tile[data-tone=bad]')");
     swarm.services().scale("web", 2);
     await("document.querySelectorAll('#nodes .tile[data-tone=good]').length === 2");

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A page that does not read costs nothing, and misses nothing once it reads on. */
+/**
+ * Checks that the server buffers nothing for a browser that stops reading, and that the browser
+ * misses no change once it resumes.
+ */
 @Timeout(60)
 class LiveStateTest {
   private static final int TASKS = 1000;
@@ -60,13 +63,14 @@ class LiveStateTest {
     swarm.services().remove("later");
     reader.ready();
     String rest = reader.take();
-    while (!rest.contains("\"now\":null")) { // the end of the service is among what was missed
+    // The missed changes must include the removal of the service.
+    while (!rest.contains("\"now\":null")) {
       reader.ready();
       rest = reader.take();
     }
   }
 
-  /** Takes one piece at a time. */
+  /** A slow client that accepts one write at a time. */
   private static final class Reader implements Sink {
     private final BlockingQueue<String> pieces = new LinkedBlockingQueue<>();
     private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
@@ -77,7 +81,7 @@ class LiveStateTest {
       return piece;
     }
 
-    /** Reads on, once the other side waits for that. */
+    /** Waits until the server is waiting for this client, and then lets the server write again. */
     void ready() throws InterruptedException {
       Runnable next = waiting.poll(20, TimeUnit.SECONDS);
       assertThat(next).isNotNull();

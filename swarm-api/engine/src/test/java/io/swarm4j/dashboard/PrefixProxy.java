@@ -10,7 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 
-/** Serves another server under a path of its own, as a gateway in front of it does. */
+/** A reverse proxy that serves another server under a path prefix, as an API gateway would. */
 final class PrefixProxy implements AutoCloseable {
   private final String prefix;
   private final URI target;
@@ -27,7 +27,7 @@ final class PrefixProxy implements AutoCloseable {
     return "http://127.0.0.1:" + server.getLocalPort() + prefix;
   }
 
-  /** What a thread does until a socket closes. */
+  /** The work of a thread, which runs until a socket closes. */
   private interface Work {
     void run() throws IOException;
   }
@@ -39,7 +39,7 @@ final class PrefixProxy implements AutoCloseable {
               try {
                 work.run();
               } catch (IOException ended) {
-                // one side has hung up
+                // One side has closed the connection.
               }
             });
     thread.setDaemon(true);

@@ -11,7 +11,7 @@ import java.net.URI;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** A small swarm without network, and the API of its manager on a loopback port. */
+/** A small swarm without networking, whose manager serves the Engine API on a loopback port. */
 final class ApiFixture implements AutoCloseable {
   static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -77,7 +77,7 @@ final class ApiFixture implements AutoCloseable {
     return requests.send(method, path, json, headers);
   }
 
-  /** A service in the form in which the docker CLI creates it. */
+  /** Returns the JSON that the docker CLI sends to create a service. */
   static String service(String name, int replicas, String containerMore, String more) {
     return String.format(
         Locale.ROOT,

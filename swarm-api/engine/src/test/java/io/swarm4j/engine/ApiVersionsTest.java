@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What versions 1.52 and later have changed, and that earlier ones do not notice it. */
+/**
+ * Tests the changes of API version 1.52 and later, and checks that they do not affect earlier
+ * versions.
+ */
 @Timeout(120)
 class ApiVersionsTest {
   private static final String LIMIT = "'Limits':{'MemoryBytes':8388608},";

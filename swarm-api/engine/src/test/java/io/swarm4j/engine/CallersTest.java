@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tokens lead to scopes and roles, for as long as the program accepts them. */
+/**
+ * Checks that a token grants its scope and role for as long as the application accepts the token.
+ */
 @Timeout(120)
 @Tag("slow")
 class CallersTest {
@@ -45,7 +47,9 @@ class CallersTest {
     fixture.close();
   }
 
-  /** Sends a request, and reads the head of its answer. */
+  /**
+   * Sends a request, checks the status, and returns the stream at the start of the response body.
+   */
   private InputStream open(String token, String request, String json, int status)
       throws IOException {
     URI address = URI.create(fixture.api.hosts().get(0));
@@ -76,11 +80,14 @@ class CallersTest {
   }
 
   private static void assertEnds(InputStream stream) throws IOException {
-    stream.readAllBytes(); // or fails when the socket's time is over
+    stream.readAllBytes(); // This fails with a socket timeout if the stream stays open.
     assertThat(stream.read()).isEqualTo(-1);
   }
 
-  /** Events, logs, a wait and a command of the scope acme. */
+  /**
+   * Opens four streams in the scope acme: events, service logs, a container wait and an exec
+   * session.
+   */
   private List<InputStream> streamsOfAnn() throws IOException {
     TenantFixture.run(fixture.acme, ServiceSpec.of("web", "app"));
     String container = "/containers/" + TaskContainers.id(fixture.acme.view().tasks().get(0));

@@ -41,7 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one manager issues and revokes holds at all of them. */
+/**
+ * Checks that client certificates that one manager issues or revokes take effect on all managers.
+ */
 @Timeout(180)
 @Tag("slow")
 class ClientCertificatesTest {
@@ -64,7 +66,7 @@ class ClientCertificatesTest {
     SwarmNode first = nodes.get(0);
     first.init();
     nodes.get(1).join(first.joinToken(NodeRole.MANAGER), first.address());
-    swarm = nodes.get(1).swarm(); // which has to forward its writes
+    swarm = nodes.get(1).swarm(); // This node is a follower, so it forwards its writes.
     certificates = ClientCertificates.of(swarm);
   }
 
@@ -81,7 +83,10 @@ class ClientCertificatesTest {
     return files;
   }
 
-  /** Sends a request to a server that the files verify, also by its address. */
+  /**
+   * Sends a request over TLS with the given client files. The server's certificate and address are
+   * verified.
+   */
   private static Socket send(EngineApi api, Path files, String request) throws IOException {
     URI address = URI.create(api.hosts().get(0));
     SSLSocket socket =
@@ -130,7 +135,8 @@ class ClientCertificatesTest {
         assertThat(ask(api, ann, "GET /secrets")).startsWith("HTTP/1.1 401").contains("revoked");
         assertThat(ask(api, other, "GET /secrets")).contains("of-acme");
       }
-      assertThat(rest(events.getInputStream())).contains("chunked"); // and it ends
+      // The call returns, so the stream has ended.
+      assertThat(rest(events.getInputStream())).contains("chunked");
     }
     assertThat(certificates.list("acme")).extracting(ClientCertificate::name).containsExactly("ci");
   }
@@ -140,7 +146,8 @@ class ClientCertificatesTest {
     swarm.scopes().create("brief", ScopeQuota.NONE);
     Path files = issue("ann", "brief", ScopeRole.READ, Duration.ofSeconds(2));
 
-    assertThat(ask(apis.get(0), files, "GET /events")).startsWith("HTTP/1.1 "); // and it ends
+    // The call returns, so the stream has ended.
+    assertThat(ask(apis.get(0), files, "GET /events")).startsWith("HTTP/1.1 ");
     assertThat(ask(apis.get(1), files, "GET /info")).contains("401", "expired at");
   }
 
@@ -174,7 +181,7 @@ class ClientCertificatesTest {
     assertThatThrownBy(() -> ofNodes.verify(chain, swarm.time().now()))
         .isInstanceOf(PermissionDeniedException.class);
     assertThat(chain.get(0).getExtendedKeyUsage())
-        .containsExactly("1.3.6.1.5.5.7.3.2"); // clientAuth
+        .containsExactly("1.3.6.1.5.5.7.3.2"); // This is the OID of clientAuth.
     assertThat(chain.get(0).getBasicConstraints()).isNegative();
     assertThat(issued.toString()).doesNotContain("PRIVATE");
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What programs send that were written for Docker's own engine. */
+/** Tests requests that are typical of programs written for Docker's own engine. */
 class ClientHabitsTest {
   private ApiFixture fixture;
 
@@ -40,7 +40,7 @@ class ClientHabitsTest {
     fixture.close();
   }
 
-  /** The answer to raw text on a unix socket, up to its end. */
+  /** Sends raw text to a unix socket, and reads the response until the connection closes. */
   private static String ask(Path socket, String request) throws IOException {
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       channel.connect(UnixDomainSocketAddress.of(socket));
@@ -170,7 +170,10 @@ class ClientHabitsTest {
         .asText();
   }
 
-  /** Pages such as Portainer's ask for all of these at once, and show nothing if one is refused. */
+  /**
+   * User interfaces such as Portainer request all these lists at once, and show nothing if one
+   * request fails.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {"containers/json", "images/json", "networks", "plugins", "system/df", "volumes"})
@@ -273,7 +276,10 @@ class ClientHabitsTest {
     assertThat(listedTasks()).isEqualTo(4);
   }
 
-  /** How many tasks are listed, each as it is shown alone. */
+  /**
+   * Returns the number of listed tasks, and checks that each entry equals the response for that
+   * task alone.
+   */
   private int listedTasks() {
     JsonNode tasks = fixture.get("/tasks").json();
     for (JsonNode task : tasks) {

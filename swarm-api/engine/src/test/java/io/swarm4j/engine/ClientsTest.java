@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients that others wrote lead the same life, of a node, a service, a stack and a secret, and all
- * of them see the same.
+ * Runs the same operations on a node, a service, a stack and a secret through several third-party
+ * clients. All clients must observe the same results.
  */
 @Feature("R01")
 @Timeout(120)
@@ -119,7 +119,9 @@ class ClientsTest {
     return SCRIPTS.resolve(name).toAbsolutePath().toString();
   }
 
-  /** The first Python of the search path that has the library: it belongs to one of them. */
+  /**
+   * Returns the first Python interpreter on the {@code PATH} that has the docker library installed.
+   */
   private static String pythonWithDocker() throws Exception {
     for (String each : System.getenv("PATH").split(java.io.File.pathSeparator)) {
       Path python = Path.of(each, "python3");
@@ -136,7 +138,9 @@ class ClientsTest {
     return "";
   }
 
-  /** Runs a program to its end; the lines that it wrote, with those of its errors. */
+  /**
+   * Runs a program to completion, and returns the lines of its standard output and standard error.
+   */
   private List<String> run(String... command) throws Exception {
     Path out = folder.resolve("out");
     ProcessBuilder builder = new ProcessBuilder(command);

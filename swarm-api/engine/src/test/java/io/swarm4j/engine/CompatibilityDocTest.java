@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table of endpoints and fields is true, row by row, and the manual names its exceptions. */
+/**
+ * Verifies each row of the table of endpoints and fields, and checks that the manual lists the
+ * table's exceptions.
+ */
 class CompatibilityDocTest {
   private static final Path DOC = Path.of("../../docs/docker-compatibility.md");
 
@@ -41,14 +44,17 @@ class CompatibilityDocTest {
     fixture.close();
   }
 
-  /** One row: what it is about, its verdict, an example where there is one. */
+  /**
+   * A row of the table, with an endpoint or field, its level of support and an optional example
+   * value.
+   */
   record Row(String subject, String verdict, String example) {
     @Override
     public String toString() {
       return subject + ": " + verdict;
     }
 
-    /** The last part of the field's path. */
+    /** Returns the last segment of the field's path. */
     String field() {
       return subject.substring(subject.lastIndexOf('.') + 1);
     }
@@ -57,17 +63,17 @@ class CompatibilityDocTest {
       return ApiFixture.MAPPER.readTree(example);
     }
 
-    /** What an object says of this field. */
+    /** Returns the value of this row's field in the object. */
     JsonNode in(JsonNode object) {
       return get(object, subject);
     }
 
-    /** A request that sets this field alone. */
+    /** Returns a request body that sets only this field. */
     String body() throws IOException {
       return body(List.of(this));
     }
 
-    /** A request that sets some fields. */
+    /** Returns a request body that sets the fields of the given rows. */
     static String body(List<Row> rows) throws IOException {
       ObjectNode object = ApiFixture.MAPPER.createObjectNode();
       for (Row row : rows) {
@@ -124,7 +130,8 @@ class CompatibilityDocTest {
     if (path.equals("/events")) {
       path += "?until=1";
     } else if (path.equals("/networks/prune")) {
-      path += "?filters=%7B%22label%22%3A%5B%22nosuch%22%5D%7D"; // the other tests need theirs
+      // The filter protects the networks of other tests from the prune.
+      path += "?filters=%7B%22label%22%3A%5B%22nosuch%22%5D%7D";
     }
     var answer = fixture.send(words[0], path, words[0].equals("POST") ? "{}" : "");
     boolean served =
@@ -164,7 +171,7 @@ class CompatibilityDocTest {
         row.example().replace("%NAME%", name).replace("%NET%", network));
   }
 
-  /** Sets a field in an object, making the objects on the way. */
+  /** Sets a field by its path, and creates the enclosing objects as needed. */
   private static void set(ObjectNode object, String path, JsonNode value) {
     String[] parts = path.replaceFirst("\\[].*", "").split("\\.");
     ObjectNode at = object;

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tasks show as containers: the docker CLI lists them, reads their output, runs commands in them.
+ * Checks that the docker CLI can treat tasks as containers, to list them, read their logs and
+ * execute commands in them.
  */
 @Tag("integration")
 class ContainersCliTest {
@@ -180,7 +181,7 @@ class ContainersCliTest {
     awaitOne("failed");
     assertThat(docker.run("ps", "-a", "--format", "{{.Status}}").out()).contains("Exited");
     assertThat(docker.run("kill", id).err()).contains("is not running");
-    docker.run("stop", id).ok(); // as is one that has ended already
+    docker.run("stop", id).ok(); // Stopping a container that has already exited succeeds too.
     assertThat(docker.run("rm", id).err()).contains("belongs to a task");
     assertThat(new String(docker.run("wait", id).out().getBytes(UTF_8), UTF_8).strip())
         .isEqualTo("137");
@@ -227,7 +228,8 @@ class ContainersCliTest {
     Process attached = docker.start("attach", "--no-stdin", "--sig-proxy=false", id);
     try {
       while (attached.isAlive() && attached.getInputStream().available() == 0) {
-        docker.run("kill", "-s", "HUP", id).ok(); // until it is attached and hears of it
+        // Repeat the signal until the CLI is attached and prints the task's response.
+        docker.run("kill", "-s", "HUP", id).ok();
       }
       assertThat(said(attached, "heard HUP")).isTrue();
       docker.run("kill", id).ok();
@@ -238,7 +240,10 @@ class ContainersCliTest {
     }
   }
 
-  /** Reads what a command says until a line is there, or it ends. */
+  /**
+   * Reads the command's output until a line contains the text. Returns false if the output ends
+   * first.
+   */
   private static boolean said(Process command, String wanted) throws IOException {
     BufferedReader lines = command.inputReader();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {

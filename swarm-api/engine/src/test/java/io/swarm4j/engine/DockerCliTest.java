@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each docker CLI of this machine drives a swarm as it drives the reference. */
+/** Checks that each installed docker CLI works with a swarm as it does with Docker. */
 @Tag("integration")
 class DockerCliTest {
   @TempDir private Path folder;
@@ -219,7 +219,8 @@ class DockerCliTest {
     String id = fixture.swarm.nodes().tasks("w1").get(0).id().toString();
     assertThat(fixture.swarm.tasks().explain(id).toString())
         .contains("; moved to m1: node w1 is drained");
-    long until = fixture.swarm.time().now().getEpochSecond() + 1; // whole seconds count
+    // The option --until counts whole seconds, so round up.
+    long until = fixture.swarm.time().now().getEpochSecond() + 1;
     assertThat(docker.run("events", "--since=10m", "--until=" + until, "--filter=event=move").ok())
         .contains(" service move ")
         .contains(

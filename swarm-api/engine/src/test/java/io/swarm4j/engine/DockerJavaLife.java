@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A swarm's life by way of docker-java, as the other clients lead it. */
+/**
+ * Performs the operations of {@link ClientsTest} through docker-java, as the scripts do through the
+ * other clients.
+ */
 final class DockerJavaLife {
   private static final Map<String, String> OF_SHOP = Map.of("com.docker.stack.namespace", "shop");
 
@@ -35,16 +38,16 @@ final class DockerJavaLife {
   private final List<String> said = new ArrayList<>();
 
   /**
-   * With a client of some endpoint.
+   * Creates the test sequence for a client.
    *
-   * @param pause between two looks at the same thing
+   * @param pause called between two polls
    */
   DockerJavaLife(DockerClient docker, Runnable pause) {
     this.docker = docker;
     this.pause = pause;
   }
 
-  /** What it saw. */
+  /** Performs all operations, and returns the observations as lines. */
   List<String> lead() {
     nodes();
     service();

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docker-java drives a swarm, as its users' programs do. */
+/** Checks that docker-java can drive a swarm as applications use it. */
 @Timeout(120)
 @Tag("slow")
 class DockerJavaTest {
@@ -225,7 +225,7 @@ class DockerJavaTest {
     assertThat(docker.listSecretsCmd().exec()).isEmpty();
   }
 
-  /** Collects what comes. */
+  /** Collects the payloads of the received frames. */
   private static final class Frames extends ResultCallback.Adapter<Frame> {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What happens in the swarm reaches those who listen. */
+/** Tests the event stream of the Engine API. */
 class EventsTest {
   private final List<Socket> sockets = new ArrayList<>();
   private ApiFixture fixture;
@@ -66,7 +66,7 @@ class EventsTest {
     return reader;
   }
 
-  /** The next event: lines of chunk sizes are passed over. */
+  /** Reads the next event, skipping the chunk headers. */
   private static JsonNode next(BufferedReader reader) throws IOException {
     String line;
     do {
@@ -119,7 +119,7 @@ class EventsTest {
   void thePastIsToldOnRequest() {
     fixture.swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
     String text = "";
-    while (!text.contains("web")) { // the watch runs behind the store
+    while (!text.contains("web")) { // Poll, because events lag behind the store.
       var now = fixture.swarm.time().now();
       var answer =
           fixture.get(
@@ -150,7 +150,7 @@ class EventsTest {
     CompletionStage<Boolean> waited =
         swarm.awaitAsync(view -> !view.services().isEmpty(), Duration.ofMinutes(2));
     Payload large = new Payload(new byte[400_000]);
-    for (int i = 0; i < 200; i++) { // more than is kept for watchers
+    for (int i = 0; i < 200; i++) { // Write more data than the swarm buffers for watchers.
       swarm.configs().create(new ConfigSpec("c", Map.of(), large, false));
       swarm.configs().remove("c");
     }
@@ -160,7 +160,7 @@ class EventsTest {
     assertThat(next(stream).at("/Actor/Attributes/name").asText()).isEqualTo("web");
     assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
     letGo.complete(null);
-    for (int i = 0; !heard.isDone(); i++) { // until the listener has found the gap
+    for (int i = 0; !heard.isDone(); i++) { // Create events until the listener has noticed the gap.
       swarm.services().create(ServiceSpec.of("later-" + i, "app").withReplicas(0));
     }
     assertThat(heard).isCompleted();

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What lists are narrowed to, and how containers are found among many. */
+/** Tests the filters of list endpoints, and the lookup of containers. */
 class FiltersTest {
-  /** More than there are hexadecimal digits, so that two ids begin alike. */
+  /** With more tasks than hexadecimal digits, two container ids must start with the same digit. */
   private static final int TASKS = 17;
 
   private static ApiFixture fixture;
@@ -161,7 +161,7 @@ class FiltersTest {
         ApiFixture.service("open", 1, "", "")
             .replace(",\n\"EndpointSpec\":{\"Mode\":\"vip\"}", PORTS);
     assertThat(fixture.post("/services/create", service).status()).isEqualTo(201);
-    // It never listens, so it runs but does not converge.
+    // The task never listens, so it runs but the service does not converge.
     assertThat(
             fixture.swarm.await(
                 view ->

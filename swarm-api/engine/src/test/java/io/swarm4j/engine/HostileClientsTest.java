@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bad input is refused with an error in JSON, and nothing is stored. */
+/** Checks that malformed requests are rejected with a JSON error, and that nothing is stored. */
 class HostileClientsTest {
   private static ApiFixture fixture;
 
@@ -95,7 +95,8 @@ class HostileClientsTest {
           sent++;
         }
       } catch (IOException hungUp) {
-        // as it should: the answer may be lost with what was sent after it
+        // The server closes the connection as expected. Its response may be lost, because the
+        // client kept sending.
       }
       assertThat(sent).isLessThan(2000);
     }
@@ -215,7 +216,8 @@ class HostileClientsTest {
             .write("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
       }
       for (Socket socket : idle) {
-        assertThat(socket.getInputStream().read()).isEqualTo('H'); // it is being answered
+        // The first byte shows that the response has begun.
+        assertThat(socket.getInputStream().read()).isEqualTo('H');
       }
       assertThat(fixture.get("/info").status()).isEqualTo(200);
     } finally {

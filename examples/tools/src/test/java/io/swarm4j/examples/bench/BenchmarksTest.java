@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /**
- * The harness of the benchmarks works: in this JVM, with a peer, and with nodes as processes.
- * {@code examples/run bench --smallest} tries all of them.
+ * Checks that the benchmark harness works in this JVM, with a peer, and with nodes as processes.
+ * {@code examples/run bench --smallest} tries every benchmark.
  */
 class BenchmarksTest {
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A manager that is a process, with as many workers as its heap allows. */
+/** Tests a manager process that has as many workers as its heap allows. */
 @Tag("slow")
 @Timeout(300)
 class FullManagerTest {

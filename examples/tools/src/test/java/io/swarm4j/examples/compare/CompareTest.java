@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** The short form of {@code examples/run compare}. */
+/** Runs a short version of {@code examples/run compare}. */
 class CompareTest {
 
   @Test

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code examples/run cluster-faults}: each kind of fault once. */
+/**
+ * Runs a short version of {@code examples/run cluster-faults} that injects each kind of fault once.
+ */
 @Tag("integration")
 class ClusterRunTest {
   @TempDir Path directory;

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The checker of a run tells violations from what a swarm may do. */
+/** Checks that {@link ConfirmedWrites} distinguishes violations from permitted behaviour. */
 class ConfirmedWritesTest {
   private final ConfirmedWrites ledger = new ConfirmedWrites();
 

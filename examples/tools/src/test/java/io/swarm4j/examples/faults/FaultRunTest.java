@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code examples/run faults}. */
+/** Runs a short version of {@code examples/run faults}. */
 @Tag("slow")
 class FaultRunTest {
   @TempDir Path directory;

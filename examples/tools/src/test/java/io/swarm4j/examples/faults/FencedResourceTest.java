@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** The checker of {@code examples/run cluster-faults} finds what it is to find. */
+/** Checks that the checker of {@code examples/run cluster-faults} detects fencing violations. */
 class FencedResourceTest {
   private final FencedResource resource = new FencedResource(Duration.ofSeconds(1));
 

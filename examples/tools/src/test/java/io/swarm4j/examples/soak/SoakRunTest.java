@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code examples/run soak}: everything once. */
+/** Runs a short version of {@code examples/run soak} that performs each operation once. */
 @Tag("slow")
 class SoakRunTest {
   @TempDir Path directory;

@@ -38,7 +38,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader that is written to, and requests that other managers ran on the state before. */
+/**
+ * Tests how the leader handles forwarded requests that a follower has run against an older state.
+ */
 class ForwardedWritesTest {
   private final VirtualTime time = new VirtualTime(11);
   private final AppliedRequestIds applied = new AppliedRequestIds();
@@ -306,7 +308,10 @@ class ForwardedWritesTest {
     return tx -> tx.put(new Scope(id, Meta.NEW, name, ScopeQuota.NONE, tx.revision(), null));
   }
 
-  /** Two objects, so that the request is not judged again but rests on what it read. */
+  /**
+   * Returns a request that writes two objects. The leader does not validate such a request again,
+   * but checks that the data it has read is unchanged.
+   */
   private Consumer<Transaction> deploy(String scope, ServiceSpec spec) {
     Consumer<Transaction> both = create(spec).andThen(secret(spec.name(), 1));
     return tx -> both.accept(tx.in(scope));

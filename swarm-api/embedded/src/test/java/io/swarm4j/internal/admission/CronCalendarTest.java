@@ -22,7 +22,7 @@ class CronCalendarTest {
   private static final CronCalendar CALENDAR = CronCalendar.INSTANCE;
   private static final Instant MONDAY = Instant.parse("2027-02-08T12:00:00Z");
 
-  /** The next due times, each of which is also found backwards. */
+  /** Returns the next due times, and checks that searching backwards finds each of them too. */
   private static List<Instant> dues(JobSchedule schedule, Instant after, int count) {
     List<Instant> dues = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An embedded swarm while none of its managers leads. */
+/** Tests an embedded swarm while it has no leader. */
 class EmbeddedClusterTest {
   private final VirtualTime time = new VirtualTime(1);
   private final EmbeddedCluster engine =
@@ -39,14 +39,14 @@ class EmbeddedClusterTest {
     return Service.create(new ServiceId(1, name.hashCode()), ServiceSpec.of(name, "none"));
   }
 
-  /** Ends the manager that leads, and does something before the next one does. */
+  /** Stops the leader, and runs the work before the next leader is elected. */
   private void betweenLeaders(Runnable work) {
     Store store = engine.manager().store();
     store.onLeadership(
         new Store.Leadership() {
           @Override
           public void gained() {
-            // does not come
+            // A closed store never becomes the leader again.
           }
 
           @Override
@@ -73,7 +73,7 @@ class EmbeddedClusterTest {
 
   @Test
   void whatWasConfirmedIsStillRead() {
-    betweenLeaders(() -> {}); // the first manager follows no more
+    betweenLeaders(() -> {}); // This stops the first manager, so its replica becomes stale.
     engine.host().join(engine.submit(tx -> tx.put(service("web"))));
     CompletableFuture<Service> read = new CompletableFuture<>();
 

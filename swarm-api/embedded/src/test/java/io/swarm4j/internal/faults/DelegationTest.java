@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A default method that a wrapper does not pass on would change a swarm as faults are switched on.
+ * Checks that the fault-injection wrappers delegate every method. A default method that is not
+ * delegated would change the swarm's behaviour as soon as faults are enabled.
  */
 class DelegationTest {
 

@@ -14,7 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The network of a manager whose process may have carried it before the manager led. */
+/**
+ * Tests the leader's network, which may take over a data plane that its process ran before it
+ * became the leader.
+ */
 @Timeout(60)
 class LeaderNetworkTest {
   private final Time time = new RealTime();

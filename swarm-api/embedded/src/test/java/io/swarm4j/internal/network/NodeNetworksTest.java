@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How long the stop of a task waits for the data planes of nodes. */
+/** Tests how long stopping a task waits for the data planes of the nodes. */
 class NodeNetworksTest {
   private static final View STATE = withARunningTask();
   private static final Task TASK = STATE.tasks().get(0);
@@ -40,7 +40,7 @@ class NodeNetworksTest {
   private final NodeNetworks networks =
       new NodeNetworks(time.newLoop("networks"), () -> STATE, Duration.ZERO);
 
-  /** A data plane that is told what it has applied. */
+  /** A fake data plane whose applied revision is set by the test. */
   private static final class Plane implements RuntimeFactory, NodeNetwork {
     final AppliedRevision applied = new AppliedRevision();
     final CompletableFuture<List<Difference>> found = new CompletableFuture<>();
