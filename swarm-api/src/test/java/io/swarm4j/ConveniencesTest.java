@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short ways to apply a spec, wait for it, and find its tasks and ports. */
+/** Tests the convenience methods that apply a spec, wait for it, and find its tasks and ports. */
 class ConveniencesTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1").withReplicas(2);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults that reach heartbeats and the managers' log, in each kind of log. */
+/** Tests injected faults that affect heartbeats and log replication, with each kind of log. */
 @Tag("slow")
 @Timeout(120)
 class NodeFaultsTest {
@@ -105,7 +105,8 @@ class NodeFaultsTest {
 
       await(swarm, view -> is(view, first, NodeState.READY));
       try (var loss = swarm.faults().leaderLoss()) {
-        swarm.services().scale("echo", 3); // needs the manager that has caught up
+        // This commit needs the former leader, which has caught up.
+        swarm.services().scale("echo", 3);
         assertThat(swarm.services().get("echo").spec().mode())
             .isEqualTo(ServiceSpec.of("echo", "echo").withReplicas(3).mode());
       }

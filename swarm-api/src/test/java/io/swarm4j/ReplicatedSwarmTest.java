@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A swarm whose managers replicate their state, in one JVM. */
+/** Tests an embedded swarm whose managers replicate their state. */
 @Timeout(180)
 @Tag("slow")
 class ReplicatedSwarmTest {
@@ -79,9 +79,12 @@ class ReplicatedSwarmTest {
     }
   }
 
-  /** Starts with that many managers, finds the services of before, and leaves one more. */
+  /**
+   * Reopens the swarm with the given number of managers, checks that the earlier services still
+   * run, and creates one more.
+   */
   private void reopen(int managers, String... services) {
-    // Tasks of a manager that is left out wait nine heartbeats for it.
+    // The tasks of a manager that does not return are replaced only after nine heartbeat periods.
     ClusterSpec quick = ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(1));
     try (Swarm swarm = builder(managers).cluster(quick).start()) {
       for (String service : services) {

@@ -52,7 +52,7 @@ class SwarmMetricsTest {
   }
 
   private double value(String name, String... tags) {
-    sim.pass(Duration.ofMillis(50)); // meters follow in batches
+    sim.pass(Duration.ofMillis(50)); // Meters are updated in batches.
     Meter meter = registry.get(name).tags(tags).meter();
     return meter.measure().iterator().next().getValue();
   }

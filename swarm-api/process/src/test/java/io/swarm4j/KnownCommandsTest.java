@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where all nodes run processes of this machine, probes that it has no command for are refused. */
+/**
+ * Checks that a health probe is rejected if all nodes run processes of this machine and the probe's
+ * command does not exist.
+ */
 @Timeout(60)
 class KnownCommandsTest {
   @TempDir Path dir;

@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What {@link OneAddressTest} runs on its machine. */
+/**
+ * The program that {@link OneAddressTest} runs in a network namespace with a single loopback
+ * address.
+ */
 final class OneAddressMachine {
   private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -82,7 +85,7 @@ final class OneAddressMachine {
                   .withEndpoint(EndpointSpec.publish(PortSpec.host(9000, 3000))));
       for (int second = 0; second < 60 && swarm.portProblems().isEmpty(); second++) {
         assertThat(swarm.services().await("agent", Duration.ofSeconds(1)).isConverged())
-            .isFalse(); // it never converges
+            .isFalse(); // The service never converges, so this call only waits a second.
       }
       assertThat(swarm.portProblems())
           .singleElement()
@@ -90,7 +93,10 @@ final class OneAddressMachine {
     }
   }
 
-  /** Two processes that listen where they are told, and ask a service that their spec names. */
+  /**
+   * Returns a service of two processes that listen on their assigned port and call the service that
+   * their environment names.
+   */
   private static ServiceSpec program() {
     ServiceSpec spec =
         service("program", "process", "m1")
@@ -136,7 +142,7 @@ final class OneAddressMachine {
     assertThat(second).isEqualTo(new TreeSet<>(asked));
   }
 
-  /** A program that knows nothing of the swarm. */
+  /** An ordinary server that does not use Swarm4J. */
   static final class Program {
     private Program() {}
 

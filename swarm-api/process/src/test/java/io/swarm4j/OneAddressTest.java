@@ -11,11 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** On a machine whose only address is 127.0.0.1, as that of every Mac. */
+/** Tests a swarm on a machine whose only loopback address is 127.0.0.1, as on macOS. */
 @Tag("integration")
 class OneAddressTest {
 
-  /** A network namespace of its own, in which the loopback device has a single address. */
+  /**
+   * A script that leaves the loopback device of a new network namespace with a single address, and
+   * then runs its arguments.
+   */
   private static final String MACHINE =
       "ip link set lo up && ip address del 127.0.0.1/8 dev lo"
           + " && ip address add 127.0.0.1/32 dev lo && exec \"$@\"";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The house rules of the design hold in all modules. */
+/** Checks the architecture rules against the production classes of all modules. */
 @Tag("slow")
 class ArchitectureTest {
 
@@ -29,21 +29,22 @@ class ArchitectureTest {
         Rules.everyPackageIsNullMarked(),
         Rules.everySuccessorPassesTheGate(),
 
-        // arrows between and within modules
+        // Dependencies between and within modules
         Rules.coreNeedsTheJdkAndSlf4jOnly(),
         Rules.modelNeedsNothing(),
         Rules.noCyclesInCore(),
         Rules.packagesDoNotUse(
             packages("store"), packages("orchestrator", "dispatcher", "agent", "sim")),
         Rules.packagesDoNotUse(packages("orchestrator"), packages("dispatcher", "agent", "sim")),
-        // The control loop, which the dispatcher takes part in, belongs to the orchestrator.
+        // The dispatcher may use the orchestrator package, because that package contains the
+        // control loop.
         Rules.packagesDoNotUse(packages("dispatcher"), packages("sim")),
         Rules.packagesDoNotUse(packages("agent"), packages("orchestrator", "dispatcher", "sim")),
         Rules.packagesDoNotUse(Modules.SCHEDULER, all(Modules.NETWORK, Modules.RAFT, Modules.API)),
         Rules.packagesDoNotUse(Modules.NETWORK, all(Modules.SCHEDULER, Modules.RAFT, Modules.API)),
         Rules.packagesDoNotUse(Modules.RAFT, all(Modules.SCHEDULER, Modules.NETWORK, Modules.API)),
 
-        // libraries
+        // Third-party libraries
         Rules.onlyMayUse(packages("docker"), "com.github.dockerjava.."),
         Rules.onlyMayUse(packages("raft", "node"), "org.apache.ratis.."),
         noClasses()
@@ -79,11 +80,11 @@ class ArchitectureTest {
                     "org.snakeyaml..")),
         Rules.fewClassesLookBeyondAScope(),
 
-        // what is stored
+        // Stored types
         Rules.storedTypesAreWrittenDown(),
         Rules.recordsCompareAllComponents(),
 
-        // determinism and manners
+        // Determinism, and respect for the host JVM
         Rules.timeThreadsAndChanceComeFromOnePackage(),
         Rules.theEngineIsAGuest());
   }

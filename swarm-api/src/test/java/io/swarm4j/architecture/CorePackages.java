@@ -5,7 +5,7 @@ import com.tngtech.archunit.core.domain.PackageMatcher;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
-/** The packages of swarm-core as slices; those below a package belong to it. */
+/** Assigns each class of swarm-core to an ArchUnit slice for its top-level package. */
 final class CorePackages implements SliceAssignment {
 
   @Override

@@ -13,11 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A reader finds each class that the pages for maintainers name, and only one of that name. */
+/**
+ * Checks that each class name in the pages for maintainers refers to exactly one existing class.
+ */
 class DocumentedClassesTest {
   private static final Path ROOT = Path.of("..");
 
-  /** A name in upper camel case as code, with the end of its package where it is ambiguous. */
+  /** Matches a class name in backticks, optionally qualified with the end of its package name. */
   private static final Pattern CLASS = Pattern.compile("`((?:[a-z0-9]+\\.)*[A-Z][a-z]\\w*)`");
 
   @ParameterizedTest
@@ -46,7 +48,7 @@ class DocumentedClassesTest {
             });
   }
 
-  /** The main sources and the test classes of all artifacts. */
+  /** Returns the main and test source files of all artifacts. */
   private static List<Path> sources() throws IOException {
     List<Path> sources = new ArrayList<>();
     for (Path artifact : artifacts()) {

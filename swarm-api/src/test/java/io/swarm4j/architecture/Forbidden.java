@@ -12,10 +12,13 @@ import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.Executor;
 
-/** The calls that the engine leaves to {@code io.swarm4j.time}, or to its host. */
+/**
+ * Defines the JDK calls that production code must not make. They are reserved for the package
+ * {@code io.swarm4j.time} or for the host application.
+ */
 final class Forbidden {
 
-  /** Every method of these classes, and their constructors. */
+  /** The classes whose methods and constructors are all forbidden. */
   private static final Set<String> CLASSES =
       Set.of(
           "java.util.concurrent.Executors",
@@ -23,7 +26,7 @@ final class Forbidden {
           "java.util.random.RandomGenerator",
           "java.util.random.RandomGeneratorFactory");
 
-  /** Some methods of others, and of what extends them. */
+  /** The forbidden methods of other classes and their subclasses. */
   private static final Map<String, Set<String>> METHODS =
       Map.ofEntries(
           Map.entry("java.lang.System", Set.of("currentTimeMillis", "nanoTime")),
@@ -53,7 +56,9 @@ final class Forbidden {
 
   private Forbidden() {}
 
-  /** Asks the JVM for the time, a sleep, a thread or chance. */
+  /**
+   * Matches calls that read the clock, sleep, create a thread or create a random number generator.
+   */
   static DescribedPredicate<JavaAccess<?>> timeThreadsAndChance() {
     return DescribedPredicate.describe(
         "ask the JVM for time, threads or chance",
@@ -66,7 +71,10 @@ final class Forbidden {
                     || runsOnTheCommonPool(target)));
   }
 
-  /** Ends the JVM, or changes what happens at its end or on its other threads. */
+  /**
+   * Matches calls that exit the JVM, add a shutdown hook or set the default handler for uncaught
+   * exceptions.
+   */
   static DescribedPredicate<JavaAccess<?>> theHost() {
     return DescribedPredicate.describe(
         "lay hands on the JVM that hosts the engine",

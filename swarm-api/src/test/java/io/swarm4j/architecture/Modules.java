@@ -5,7 +5,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.stream.Stream;
 
-/** The map of the design: which packages each module holds. */
+/** Lists the packages that belong to each module. */
 final class Modules {
 
   static final String[] CORE =
@@ -48,15 +48,20 @@ final class Modules {
                       "server")))
           .toArray(String[]::new);
 
-  /** Runs in the JVMs of programs, with nothing but the JDK. */
+  /**
+   * The package of the Java agent, which runs inside the JVMs of programs and may use only the JDK.
+   */
   static final String JAVA_AGENT = "io.swarm4j.programs.internal.agent";
 
-  /** The code that users get: all modules but the examples, without tests and test support. */
+  /** The production classes of all modules, without examples, tests and test fixtures. */
   static final JavaClasses PRODUCTION = production();
 
   private Modules() {}
 
-  /** Patterns for the named packages below {@code io.swarm4j}, each with all that is below it. */
+  /**
+   * Returns ArchUnit patterns for the named packages below {@code io.swarm4j}, including their
+   * subpackages.
+   */
   static String[] packages(String... names) {
     return Stream.of(names).map(name -> "io.swarm4j." + name + "..").toArray(String[]::new);
   }
@@ -70,7 +75,7 @@ final class Modules {
         location ->
             !location.contains("/test-classes/")
                 && !location.contains("-tests.jar")
-                && !location.contains("/shaded/"); // libraries under other names
+                && !location.contains("/shaded/"); // Shaded libraries are not project code.
     return new ClassFileImporter().withImportOption(own).importPackages("io.swarm4j");
   }
 }

@@ -31,7 +31,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Breaks the rules, once per method, so that their test can see that they are found. Never run. */
+/**
+ * Violates the architecture rules once per method, so that {@link RulesTest} can check that each
+ * violation is detected. This code is never run.
+ */
 @SuppressWarnings({"JavaUtilDate", "UnusedVariable"})
 final class Offender {
 
@@ -193,7 +196,10 @@ final class Offender {
     }
   }
 
-  /** Shows java.util.concurrent in three places, and uses it unseen in two. */
+  /**
+   * Exposes types of {@code java.util.concurrent} in three places, and uses them in two places that
+   * users cannot see.
+   */
   public abstract static class Leak implements Callable<String> {
     protected ExecutorService field;
     private ExecutorService unseen;

@@ -14,7 +14,10 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Users of a class see no type of the given packages: not above it, and not in its members. */
+/**
+ * An ArchUnit condition that a public class exposes no type of the given packages, either as a
+ * supertype or in a visible member.
+ */
 final class PublicSignatures extends ArchCondition<JavaClass> {
 
   private final PackageMatchers hidden;

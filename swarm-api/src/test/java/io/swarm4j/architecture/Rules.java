@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** The rules of the design that can be read off the classes. */
+/** The architecture rules that ArchUnit can check on the compiled classes. */
 final class Rules {
 
   private static final String[] JDK_AND_ANNOTATIONS = {
@@ -110,7 +110,7 @@ final class Rules {
         .resideOutsideOfPackages(
             "io.swarm4j.raft..",
             "io.swarm4j.server..",
-            Modules.JAVA_AGENT) // the last two are hosts
+            Modules.JAVA_AGENT) // The server and the Java agent control their JVM.
         .should(not(Forbidden.theHost()))
         .because("an embedded engine leaves the JVM's end and its handlers to the host");
   }
@@ -133,8 +133,8 @@ final class Rules {
   }
 
   /**
-   * Who stores or sends objects, or puts them into older forms for that, is known to {@code
-   * StoredTypesTest}: whoever is new here gives it the types that it encodes.
+   * Allows only the listed classes to use the record codec. {@code StoredTypesTest} must know every
+   * type that is stored or sent, so when you add a class here, add the types that it encodes there.
    */
   static ArchRule storedTypesAreWrittenDown() {
     return noClasses()
@@ -150,8 +150,9 @@ final class Rules {
   }
 
   /**
-   * A successor starts when the earlier tasks of its slot have ended in the state. So few classes
-   * may tell a task to run, and few may give it a state.
+   * Allows only the listed classes to start a task or to change its state. A fenced task's
+   * successor starts once the earlier tasks of its slot have ended, so any other caller could break
+   * that guarantee.
    */
   static ArchRule everySuccessorPassesTheGate() {
     return CompositeArchRule.of(
@@ -169,20 +170,21 @@ final class Rules {
   }
 
   /**
-   * The JVM links the implicit {@code equals} of a record at its first call, by generating classes.
-   * So records that every start compares declare their own, which must not miss a new component.
+   * Requires an explicit {@code equals} of a record to read every component. Records that are
+   * compared during startup declare this method, because the JVM generates classes to link the
+   * implicit one at its first call.
    */
   static ArchRule recordsCompareAllComponents() {
     return methods()
         .that()
         .haveName("equals")
         .and()
-        .doNotHaveModifier(JavaModifier.FINAL) // as the implicit one has
+        .doNotHaveModifier(JavaModifier.FINAL) // The implicit equals is final.
         .and()
         .areDeclaredInClassesThat()
         .areRecords()
         .and()
-        .areNotDeclaredIn(Constraint.class) // its spelling does not count
+        .areNotDeclaredIn(Constraint.class) // Constraint deliberately ignores its spelling.
         .should(
             new ArchCondition<JavaMethod>("read every component") {
               @Override
@@ -204,7 +206,10 @@ final class Rules {
             });
   }
 
-  /** The state of all scopes must not reach a tenant, so each class that asks for it is listed. */
+  /**
+   * Allows only the listed classes to access the state of all scopes, because that state must never
+   * reach a tenant.
+   */
   static ArchRule fewClassesLookBeyondAScope() {
     return CompositeArchRule.of(
             onlyCall(
@@ -219,7 +224,11 @@ final class Rules {
         .because("a new caller needs a review, and a row in ScopeWalkTest");
   }
 
-  /** The model, the store and agents make tasks and their status without deciding for a manager. */
+  /**
+   * Allows only the given classes to call the given methods. The model, the store, agents and the
+   * simulator are exempt, because they create tasks and statuses without making a manager's
+   * decisions.
+   */
   private static ArchRule onlyCall(String callers, Class<?> owner, String methods) {
     return classes()
         .that()
@@ -235,7 +244,7 @@ final class Rules {
                             && access.getName().matches(methods))));
   }
 
-  /** No access from the class that the predicate matches. */
+  /** Returns a condition that a class makes no access that matches the predicate. */
   private static ArchCondition<JavaClass> not(DescribedPredicate<JavaAccess<?>> forbidden) {
     return new ArchCondition<>("not " + forbidden.getDescription()) {
       @Override

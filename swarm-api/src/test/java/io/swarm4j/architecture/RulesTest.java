@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The rules find what they forbid. */
+/** Checks that the architecture rules detect the violations in {@link Offender}. */
 @Tag("slow")
 class RulesTest {
 

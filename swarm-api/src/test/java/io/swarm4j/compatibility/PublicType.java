@@ -5,13 +5,15 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * A type that programs can name.
+ * Describes a type that users' programs can refer to.
  *
  * @param name the binary name
- * @param isMarkedInternal whether it, a type around it, or its package is {@code @Internal}
- * @param cases what a switch or a pattern must name: constants, permitted subtypes or components
- * @param members its public and protected fields, constructors and methods
- * @param exposures the members and supertypes that name a type of a package {@code internal}
+ * @param isMarkedInternal whether the type, an enclosing type or its package is annotated with
+ *     {@code @Internal}
+ * @param cases the enum constants, permitted subtypes or record components, which an exhaustive
+ *     switch or a pattern must name
+ * @param members the public and protected fields, constructors and methods
+ * @param exposures the members and supertypes that refer to a type in an {@code internal} package
  */
 record PublicType(
     String name,
@@ -26,12 +28,12 @@ record PublicType(
     ENUM,
     SEALED,
     RECORD,
-    /** The builder that is generated for a record, or a part of it. */
+    /** A builder that is generated for a record, or a type nested in such a builder. */
     GENERATED,
     OTHER
   }
 
-  /** The name as the manual writes it, such as {@code Node.Availability}. */
+  /** Returns the name as the manual writes it, such as {@code Node.Availability}. */
   String shortName() {
     return shorten(name);
   }

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What is public stays for ever, so little is added, and that to a list which a reviewer sees. */
+/**
+ * Compares the public API with the list in {@code public-types.txt}. Public types can never be
+ * removed, so every addition must be visible in a review.
+ */
 class PublicTypesTest {
   private static final Path LIST =
       Path.of("src/test/resources/io/swarm4j/compatibility/public-types.txt");
@@ -30,7 +33,7 @@ class PublicTypesTest {
     rules = new SurfaceRules(Surface.of(Released.LATEST), Surface.ofThisBuild(), openNames());
   }
 
-  /** The names in the manual's table of types that are open to growth. */
+  /** Returns the types that the manual lists as able to gain constants, subtypes or components. */
   private static Set<String> openNames() throws IOException {
     return Files.readAllLines(MANUAL).stream()
         .filter(line -> line.matches("\\| (enums|sealed types|records) \\|.*"))
@@ -46,7 +49,7 @@ class PublicTypesTest {
       String kind =
           type.kind() == Kind.OTHER ? "" : " " + type.kind().name().toLowerCase(Locale.ROOT);
       lines.add(type.name() + kind + (type.isMarkedInternal() ? " @Internal" : ""));
-      if (type.kind() != Kind.GENERATED) { // its members follow from the record
+      if (type.kind() != Kind.GENERATED) { // A generated builder's members follow from its record.
         type.members().forEach(member -> lines.add("  " + member));
       }
     }
@@ -70,7 +73,9 @@ class PublicTypesTest {
         .isEmpty();
   }
 
-  /** The lines, those of members with the name of their type. */
+  /**
+   * Prefixes each member line with the name of its type, so that lines can be compared as a set.
+   */
   private static Set<String> qualified(List<String> lines) {
     Set<String> qualified = new TreeSet<>();
     String type = "";

@@ -14,9 +14,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What is kept of a released version: its signatures, its stored types, and data that it wrote.
+ * Gives access to the test resources of a released version, which include its public API, its
+ * stored types, and data that it wrote.
  *
- * @param version also the name of the folder
+ * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
   static final Released LATEST = new Released("0.4.0");
@@ -54,12 +55,15 @@ record Released(String version) {
     }
   }
 
-  /** The highest feature level that it knows. */
+  /** Returns the highest feature level that this release supports. */
   int featureLevel() throws IOException {
     return Integer.parseInt(property("featureLevel"));
   }
 
-  /** What else is to be known of it, such as the secrets that belong to its data. */
+  /**
+   * Returns a value from the release's {@code release.properties}, such as a secret that belongs to
+   * its data.
+   */
   String property(String name) throws IOException {
     Properties properties = new Properties();
     try (InputStream file = open("release.properties")) {
@@ -68,7 +72,10 @@ record Released(String version) {
     return properties.getProperty(name);
   }
 
-  /** The ids, tokens and revisions that were noted beside unpacked data when it was written. */
+  /**
+   * Reads the ids, tokens and revisions that were recorded with an unpacked data directory when the
+   * release wrote it.
+   */
   static Properties expected(Path directory) throws IOException {
     Properties properties = new Properties();
     try (InputStream file = Files.newInputStream(directory.resolve("expected.properties"))) {

@@ -92,7 +92,10 @@ class ReleasedClusterTest {
     }
   }
 
-  /** Each member has the port of the list, and the next one for Raft. */
+  /**
+   * Replaces the stored ports with free ports. Each member uses its listed port, and the next port
+   * for Raft.
+   */
   private void moveToFreePorts(Path member) throws IOException {
     for (String name : List.of("cluster.properties", "node.properties", "places.properties")) {
       String text = Released.editableText(member.resolve(name));
@@ -105,7 +108,10 @@ class ReleasedClusterTest {
     }
   }
 
-  /** The state has the kept addresses until the members have found each other. */
+  /**
+   * Waits until the state has the members' new addresses. It has the stored addresses until the
+   * members have found each other.
+   */
   private void awaitNewAddresses(SwarmNode member) {
     boolean moved =
         member

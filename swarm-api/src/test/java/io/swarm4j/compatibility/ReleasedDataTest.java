@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Swarms of released versions open with all that they had. */
+/** Checks that the data directories of released versions open without losing any data. */
 @ParameterizedClass
 @MethodSource("io.swarm4j.compatibility.Released#all")
 @Tag("slow")
@@ -60,7 +60,8 @@ class ReleasedDataTest {
       assertThat(web.previousSpec().mode()).isEqualTo(new ServiceMode.Replicated(4));
       assertRuns(swarm, web);
       assertThat(swarm.services().get("report").job().runs()).isNotEmpty();
-      assertThat(swarm.secrets().get("pass").spec().data().size()).isEqualTo(9); // "s3cret-ü"
+      // The value "s3cret-ü" has 9 bytes.
+      assertThat(swarm.secrets().get("pass").spec().data().size()).isEqualTo(9);
       assertThat(swarm.configs().get("conf").spec().data().bytes())
           .isEqualTo("a=b".getBytes(UTF_8));
       assertThat(swarm.networks().get("back").spec().driver()).isEqualTo("overlay");
@@ -128,7 +129,9 @@ class ReleasedDataTest {
         .images(JvmImages.builder().image("swarm4j/customer", IDLE).build());
   }
 
-  /** The ports of that day may be taken here. */
+  /**
+   * Makes the node listen on any free port, because its stored ports may be in use on this machine.
+   */
   private static Path onAnyPort(Path node) throws IOException {
     replace(node.resolve("places.properties"), "listen=.+", "listen=127.0.0.1:0");
     replace(node.resolve("node.properties"), "raft=.*", "raft=");
@@ -163,7 +166,10 @@ class ReleasedDataTest {
     assertThat(manager.joinToken(NodeRole.WORKER)).startsWith("SWMTKN-1-");
   }
 
-  /** A manager hands out its state while it still reads the log; this came last into it. */
+  /**
+   * Checks whether the view contains the last changes of the stored log. A manager already exposes
+   * its state while it is still replaying the log.
+   */
   private static boolean isRead(View view) {
     Service web = view.serviceNamed("web");
     return web != null

@@ -69,7 +69,10 @@ class ReleasedPlatformTest {
     }
   }
 
-  /** Request ids are kept for a day, so the clock begins an hour after the data was written. */
+  /**
+   * Opens the swarm with its clock set to an hour after the data was written, because request ids
+   * expire after a day.
+   */
   private Swarm open(Path directory, int managers) {
     Instant start = Instant.parse(expected.getProperty("written")).plus(Duration.ofHours(1));
     return Swarm.builder()

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What feature level 2 added opens as each release stored it: placement rules, quotas, drains,
- * history.
+ * Checks that the data of feature level 2 can be opened as each release stored it. This covers
+ * placement rules, quotas, drains and the history.
  */
 @ParameterizedClass
 @MethodSource("io.swarm4j.compatibility.Released#sinceLevel2")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a version before 0.3.0 stored is the default scope. */
+/** Checks that the objects of versions before 0.3.0 belong to the default scope. */
 @Tag("slow")
 @Timeout(240)
 class ReleasedScopesTest {

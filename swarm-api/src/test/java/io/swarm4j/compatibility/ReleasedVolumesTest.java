@@ -24,7 +24,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Swarms of versions before 0.3.0 store no volumes until their upgrade is finished. */
+/** Checks that a swarm from before 0.3.0 stores no volumes until its upgrade is finished. */
 @ParameterizedClass
 @MethodSource("io.swarm4j.compatibility.Released#beforeLevel3")
 @Tag("slow")
@@ -53,7 +53,7 @@ class ReleasedVolumesTest {
     return Map.of("swarm4j.moves.local-data", policy);
   }
 
-  /** Leaves a database on w1 that any node could run, but for its data. */
+  /** Creates a database that runs on w1. Only its volume ties it to that node. */
   private static ServiceId database(Swarm swarm) {
     ServiceSpec db = ServiceSpec.of("db", "web").withLabels(policy("requires"));
     List<Mount> mounts = List.of(Mount.volume("data", "/data"));

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What the store's encoding makes of types, as text that people can read and compare.
+ * Describes how the store's codec encodes a set of types, in a text format that can be reviewed and
+ * compared.
  *
- * @param roots types that are encoded by themselves, by what they are used for
- * @param types all records, enums and sealed interfaces that the roots are made of, by name
+ * @param roots the top-level types that are encoded, keyed by their use
+ * @param types all records, enums and sealed interfaces that are reachable from the roots, by name
  */
 record Schema(Map<String, String> roots, Map<String, Shape> types) {
 
-  /** Kinds of types. */
   enum Kind {
     RECORD,
     ENUM,
@@ -32,12 +32,12 @@ record Schema(Map<String, String> roots, Map<String, Shape> types) {
   record Shape(Kind kind, List<Part> parts) {}
 
   /**
-   * A part of a type.
+   * A record component, an enum constant or a permitted subtype.
    *
-   * @param name what the encoding knows constants and permitted types by; components it knows by
-   *     their place
-   * @param type empty for a constant
-   * @param since the first feature level that has it
+   * @param name the name, by which the codec identifies constants and subtypes; components are
+   *     identified by their position
+   * @param type the type, or an empty string for a constant
+   * @param since the first feature level that has this part
    */
   record Part(String name, String type, int since) {
     private static final Pattern LINE =

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds what in a new schema breaks with an old one: data of the old code that the new code cannot
- * read, or the reverse. Types are followed from the roots, so that they may be renamed and moved.
+ * Finds the changes between two schemas that would prevent either version from reading the other's
+ * data. Types are matched by following them from the roots, so they may be renamed or moved.
  */
 final class SchemaChanges {
   private static final Pattern TOKEN = Pattern.compile("[\\w.\\[\\]]+|[<>,]");
@@ -33,9 +33,9 @@ final class SchemaChanges {
   }
 
   /**
-   * One line for each break: the place, what happened, and what to do instead.
+   * Returns one line for each incompatible change, with its location, its description and a remedy.
    *
-   * @param level the highest feature level that the old code knows
+   * @param level the highest feature level that the old version supports
    */
   static List<String> breaks(Schema before, int level, Schema after) {
     SchemaChanges changes = new SchemaChanges(before, level, after);
@@ -51,7 +51,10 @@ final class SchemaChanges {
     }
   }
 
-  /** Whether two types have the same form; what their parts are made of is compared with that. */
+  /**
+   * Checks whether two types have the same structure. As a side effect, compares their parts and
+   * records any incompatibilities.
+   */
   private boolean isSame(String type, String now) {
     List<String> old = tokens(type);
     List<String> young = tokens(now);
@@ -104,7 +107,7 @@ final class SchemaChanges {
                 i + 1,
                 old,
                 young == null ? "gone" : "\"" + young + "\""));
-        return; // all that follow have moved, too
+        return; // All later components have moved too, so they are not reported.
       }
       if (!isSame(old.type(), young.type())) {
         breaks.add(

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The schema's comparison finds what would break, and lets pass what would not. */
+/** Checks that {@link SchemaChanges} reports incompatible changes and accepts compatible ones. */
 class SchemaChangesTest {
 
   enum Colour {
@@ -23,7 +23,7 @@ class SchemaChangesTest {
 
   record Drawing(String name, String author, List<Shape> shapes) {}
 
-  /** The same as it might look in a later version. */
+  /** The types above as a later version might define them. */
   interface Later {
     enum Paint {
       GREEN,

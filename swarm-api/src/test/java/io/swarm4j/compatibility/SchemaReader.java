@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Derives the schema from the classes, as the codec sees them. */
+/** Derives a {@link Schema} from classes by reflection, in the same way as the codec. */
 final class SchemaReader {
   private final Map<String, Shape> types = new TreeMap<>();
   private final Map<String, Class<?>> owners = new HashMap<>();
@@ -51,7 +51,10 @@ final class SchemaReader {
         : raw.getSimpleName();
   }
 
-  /** Without the package, which the encoding does not know, so that types may move. */
+  /**
+   * Registers the type's shape, and returns its name without the package. The encoding does not
+   * depend on packages, so types may move.
+   */
   private String nameWithShape(Class<?> type) {
     String name = type.getName().substring(type.getPackageName().length() + 1).replace('$', '.');
     Class<?> other = owners.putIfAbsent(name, type);
@@ -81,7 +84,8 @@ final class SchemaReader {
       return new Shape(Kind.ENUM, parts);
     }
     addPermitted(type, parts);
-    parts.sort(Comparator.comparing(Part::name)); // the compiler's order is that of its files
+    // Sort, because the compiler's order depends on the order of the source files.
+    parts.sort(Comparator.comparing(Part::name));
     return new Shape(Kind.SEALED, parts);
   }
 

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 
-/** Real threads and timers, with clocks that show the day on which kept data was written. */
+/**
+ * Real threads and timers with a shifted clock, so that a test can run at the date on which stored
+ * data was written.
+ */
 record ShiftedTime(Time real, Duration shift) implements Time {
 
   static Time startingAt(Instant start) {

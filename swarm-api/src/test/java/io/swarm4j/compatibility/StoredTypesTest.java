@@ -22,15 +22,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * All that is stored or sent is written down in {@code stored-types.txt}, and every release in a
- * file of its own, which never changes.
+ * Compares all stored and transmitted types with {@code stored-types.txt}. Each release has its own
+ * copy of that file, which never changes.
  */
 class StoredTypesTest {
   private static final String TODAY = "stored-types.txt";
 
   private final Schema code = SchemaReader.read(roots());
 
-  /** What is encoded by itself; the node protocol says so in its methods. */
+  /**
+   * Returns the top-level types that are encoded. Those of the node protocol are taken from its
+   * method descriptors.
+   */
   private static Map<String, Class<?>> roots() {
     Map<String, Class<?>> roots = new TreeMap<>();
     roots.put("history.chunk", Chunk.class);

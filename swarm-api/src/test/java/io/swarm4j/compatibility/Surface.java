@@ -36,7 +36,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.RecordComponentVisitor;
 import org.objectweb.asm.Type;
 
-/** Reads the public types from class files: those of this build, or of a release. */
+/** Reads the public types from the class files of this build or of a release. */
 final class Surface {
   private static final Pattern OWN_CLASS =
       Pattern.compile("io/swarm4j/(?!(.*/)?(internal|shaded)/).*\\.class");
@@ -47,7 +47,7 @@ final class Surface {
 
   private final Map<String, ClassFile> classes = new HashMap<>();
 
-  /** The types of the project's artifacts on the class path, by name. */
+  /** Returns the public types of the Swarm4J artifacts on the class path, by name. */
   static SortedMap<String, PublicType> ofThisBuild() throws IOException {
     Surface surface = new Surface();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
@@ -95,7 +95,10 @@ final class Surface {
     return types;
   }
 
-  /** What a type inherits from one that is not public is its own for users. */
+  /**
+   * Adds the members that a type inherits from a non-public supertype, because users see them as
+   * the type's own.
+   */
   private void inheritHiddenMembers(ClassFile type) {
     for (String name : type.supertypes) {
       ClassFile parent = classes.get(name);
@@ -143,7 +146,10 @@ final class Surface {
         || (info != null && info.isMarkedInternal);
   }
 
-  /** The generator gives each builder an interface {@code With}. */
+  /**
+   * Checks whether a type belongs to a generated builder, which is recognized by its nested
+   * interface {@code With}.
+   */
   private boolean isGenerated(ClassFile type) {
     String topLevel = type.name.replaceFirst("\\$.*", "");
     return topLevel.endsWith("Builder") && classes.containsKey(topLevel + "$With");
@@ -198,7 +204,7 @@ final class Surface {
 
     @Override
     public void visitPermittedSubclass(String subtype) {
-      if (kind != Kind.ENUM) { // whose constants may have bodies
+      if (kind != Kind.ENUM) { // An enum whose constants have bodies is sealed too.
         kind = Kind.SEALED;
         cases.add(subtype.replace('/', '.'));
       }

@@ -9,15 +9,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a build may not add to the public types of the latest release. Each method returns the
- * violations.
+ * The rules for what a build may add to the public types of the latest release. Each method returns
+ * the violations of one rule.
  *
- * @param openNames the types and packages that the manual names as open to growth
+ * @param openNames the types and packages that the manual lists as able to grow
  */
 record SurfaceRules(
     Map<String, PublicType> released, Map<String, PublicType> current, Set<String> openNames) {
 
-  /** Constants, subtypes and components that break a switch or a pattern of a released program. */
+  /**
+   * Returns the new constants, subtypes and components that would break an exhaustive switch or a
+   * record pattern in an existing program.
+   */
   List<String> growthOfClosedTypes() {
     return current.values().stream()
         .filter(type -> released.containsKey(type.name()) && !isOpen(type))
@@ -26,7 +29,8 @@ record SurfaceRules(
   }
 
   /**
-   * What is new on {@code @Internal} types, except for their constants, subtypes and components.
+   * Returns the new {@code @Internal} types, and the new members of such types. New constants,
+   * subtypes and components are allowed.
    */
   List<String> additionsToInternalTypes() {
     List<String> found = new ArrayList<>();
@@ -47,14 +51,18 @@ record SurfaceRules(
     return found;
   }
 
-  /** New signatures that name a type of a package {@code internal}, which may change. */
+  /**
+   * Returns the new signatures that expose a type of an {@code internal} package, which is free to
+   * change.
+   */
   List<String> newExposures() {
     List<String> found = new ArrayList<>();
     for (PublicType type : current.values()) {
       PublicType before = released.get(type.name());
       type.exposures().stream()
           .filter(place -> before == null || !before.exposures().contains(place))
-          // A record that grows repeats its components there; the accessor of each is checked.
+          // The constructor of a record that has grown repeats its old components. Each accessor is
+          // checked separately.
           .filter(place -> !isConstructorOfGrownRecord(type, place))
           .forEach(place -> found.add(type.name() + " shows one in " + place));
     }
@@ -84,7 +92,7 @@ record SurfaceRules(
         && newCases(type).findAny().isPresent();
   }
 
-  /** An overriding method adds nothing; the type that declares it is checked. */
+  /** Checks whether a supertype declares the member. An override adds nothing to the API. */
   private boolean isInherited(PublicType type, String member) {
     return supertypes(type)
         .anyMatch(parent -> parent.members().contains(member) || isInherited(parent, member));

@@ -12,7 +12,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The rules find what they shall, in a release from which parts are taken away. */
+/**
+ * Tests {@link SurfaceRules} by removing parts from a release, so that the complete release appears
+ * to have added them.
+ */
 class SurfaceRulesTest {
   private static Map<String, PublicType> whole;
 
@@ -78,7 +81,10 @@ class SurfaceRulesTest {
     return new SurfaceRules(before, whole, Set.of(open));
   }
 
-  /** Takes a case, and the members of that name, out of a type of the earlier release. */
+  /**
+   * Removes a constant, subtype or component, and the members with its name, from a type of the
+   * earlier release.
+   */
   private void remove(String name, String part) {
     PublicType type = before.get("io.swarm4j." + name);
     before.put(

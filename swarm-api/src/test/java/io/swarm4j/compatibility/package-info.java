@@ -1,2 +1,5 @@
-/** What keeps later versions faithful to released ones: their data, their messages, their API. */
+/**
+ * Tests that the current version stays compatible with the data, messages and API of all released
+ * versions.
+ */
 package io.swarm4j.compatibility;

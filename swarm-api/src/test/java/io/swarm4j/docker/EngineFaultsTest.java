@@ -50,16 +50,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every request to an engine goes wrong once, in every way: no step is lost, nothing is left. */
+/**
+ * Makes each request to a Docker Engine fail once in every possible way. No step may be lost, and
+ * no container may be left behind.
+ */
 @Tag("integration")
 @Timeout(240)
 class EngineFaultsTest {
   private static final String OWNER = "faults-test";
 
-  /** A signal that comes before a shell has set its trap is ignored. */
+  /**
+   * A short grace period, because a shell ignores a stop signal that arrives before it has set its
+   * trap.
+   */
   private static final Duration GRACE = Duration.ofMillis(100);
 
-  private static final int MIN_CALLS = 6; // image, create, start, inspect, kill, remove
+  // The calls are image, create, start, inspect, kill and remove.
+  private static final int MIN_CALLS = 6;
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 
@@ -68,7 +75,7 @@ class EngineFaultsTest {
   private final Host host = HOSTS.host(0);
   private EngineProxy proxy;
 
-  /** What happens to a connection in the middle of a request. */
+  /** The ways in which a connection can break during a request. */
   enum Cut {
     BEFORE(Fate.CUT_BEFORE),
     ANSWER_LOST(Fate.LOSE_ANSWER),
@@ -118,12 +125,18 @@ class EngineFaultsTest {
     return host.docker("ps", "-aq", "--filter", "label=io.swarm4j.owner=" + OWNER).lines().toList();
   }
 
-  /** Requests for what there is on the engine; others are signs of life. */
+  /**
+   * Checks whether a request concerns containers or images. The other requests only check that the
+   * engine is alive.
+   */
   private static boolean matters(String request) {
     return request.contains("/containers/") || request.contains("/images/");
   }
 
-  /** Lets one request go wrong, the first being 0; tells how many there were since. */
+  /**
+   * Injects a fault into the request with the given zero-based index. Returns a counter of the
+   * relevant requests.
+   */
   private AtomicInteger strike(int at, Fate fate) {
     AtomicInteger count = new AtomicInteger();
     proxy.rule(request -> matters(request) && count.getAndIncrement() == at ? fate : Fate.PASS);
@@ -173,11 +186,13 @@ class EngineFaultsTest {
         assertThat(containers()).as("after request %d", at).isEmpty();
       } while (calls.get() > at);
     }
-    assertThat(reasons) // of image, creation and start; all others are asked again
+    // Failures of the image, create and start requests fail the task. All other requests are
+    // retried.
+    assertThat(reasons)
         .containsExactly(Reason.Image.class, Reason.StartFailed.class, Reason.StartFailed.class);
   }
 
-  /** Lets the engine fail at every removal. */
+  /** Makes every delete request fail. */
   private void refuseRemovals() {
     proxy.rule(
         request ->
@@ -282,7 +297,7 @@ class EngineFaultsTest {
     await(first.create(task()).prepare());
     Container runs = first.create(task());
     await(runs.start());
-    await(first.create(task()).remove()); // of which there is nothing
+    await(first.create(task()).remove()); // This container was never created on the engine.
     Container stuck = first.create(task());
     await(stuck.start());
     stuck.remove();
@@ -294,10 +309,12 @@ class EngineFaultsTest {
       assertThat(found)
           .extracting(Container::task)
           .containsExactlyInAnyOrder(runs.task(), stuck.task());
-      assertThat(next.describe().stuckRemovals()).hasSize(1); // created, and never started
+      // This is the container that was created but never started.
+      assertThat(next.describe().stuckRemovals()).hasSize(1);
       CompletableFuture<?>[] removals =
           found.stream()
-              .filter(container -> container.task().equals(stuck.task())) // nobody wants it
+              // No manager wants this task any more.
+              .filter(container -> container.task().equals(stuck.task()))
               .map(container -> container.remove().toCompletableFuture())
               .toArray(CompletableFuture[]::new);
       awaitThat("both are stuck", () -> next.describe().stuckRemovals().size() == 2);
@@ -357,7 +374,8 @@ class EngineFaultsTest {
         }
       } while (calls.get() > at);
     }
-    assertThat(at).isGreaterThanOrEqualTo(3); // a list, and a look at each
+    // Recovery sends one list request and inspects each container.
+    assertThat(at).isGreaterThanOrEqualTo(3);
     try (DockerRuntime last = open(proxy.address())) {
       await(last.recover());
     }
@@ -466,7 +484,7 @@ class EngineFaultsTest {
     return request.matches("GET \\S*/containers/[0-9a-f]+/json.*");
   }
 
-  /** Says when it will end gracefully. */
+  /** Returns a task that prints "ready" once it can handle the stop signal. */
   private static TestTask ready() {
     return TestTask.of(
         ContainerSpec.of("swarm4j/base")
@@ -522,7 +540,7 @@ class EngineFaultsTest {
         List<Container> found = await(next.recover());
         assertThat(containers()).as("after request %d", at).hasSameSizeAs(found);
         if (found.isEmpty() && struck) {
-          Container again = next.create(task); // a manager still wants it
+          Container again = next.create(task); // The manager assigns the task again.
           await(again.start());
           assertThat(containers()).hasSize(1);
         }
@@ -532,10 +550,10 @@ class EngineFaultsTest {
   }
 
   /**
-   * A life that ends at a request.
+   * Runs a task with a runtime that dies at the request with the given index.
    *
-   * @param done whether the engine has done by then what it was asked for
-   * @return false if there were not so many requests
+   * @param done whether the engine executes that request before the runtime dies
+   * @return false if the runtime made fewer requests
    */
   private boolean dieAt(int at, boolean done, TaskContext task) throws Exception {
     AtomicInteger count = new AtomicInteger();

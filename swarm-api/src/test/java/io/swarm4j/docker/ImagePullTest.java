@@ -40,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Images come from a registry: by tag, by digest, with a login, or not at all. */
+/**
+ * Tests pulling images from a registry by tag, by digest and with a login, as well as failed pulls.
+ */
 @Tag("integration")
 @Timeout(180)
 class ImagePullTest {
@@ -222,7 +224,7 @@ class ImagePullTest {
           .isEqualTo(tag + "@" + digest + " linux");
       assertThat(cli.run("service", "ls", "--format", "{{.Image}}").ok()).isEqualTo(tag);
       assertThat(host.docker("images", "--format", "{{.Tag}}", registry + "/team/app").lines())
-          .containsOnly("<none>"); // pulled by digest, as the reference does
+          .containsOnly("<none>"); // The image was pulled by digest, as Docker does.
       push("swarm4j/customer", tag);
 
       assertThat(swarm.services().image("app").digest()).isEqualTo(digest);

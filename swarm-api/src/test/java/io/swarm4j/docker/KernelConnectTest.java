@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Containers that a client connects to networks of the swarm after it has created them. */
+/** Tests standalone containers that a client connects to a swarm network after creating them. */
 class KernelConnectTest extends OnKernelPlane {
   private static final String BASE = "swarm4j/base";
 
@@ -33,7 +33,7 @@ class KernelConnectTest extends OnKernelPlane {
   private static EngineApi api;
   private static DockerCli cli;
 
-  /** Services on two attachable networks at w1, and a container of the engine's own at w2. */
+  /** Starts services on two attachable networks on w1, and a standalone container on w2. */
   @BeforeAll
   static void serve() {
     for (String name : List.of("desk", "hall")) {
@@ -54,7 +54,8 @@ class KernelConnectTest extends OnKernelPlane {
             .unixSocket(folder.resolve("w2.sock"))
             .start();
     cli = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), folder);
-    assertThat(ok("version")).contains("containerd"); // the engine was heard
+    // This shows that the API has reached the engine.
+    assertThat(ok("version")).contains("containerd");
     ok("network create --subnet 10.0.21.0/24 local");
     page("run -d --name db --hostname db --network local");
   }
@@ -106,7 +107,10 @@ class KernelConnectTest extends OnKernelPlane {
     return cli.run("exec", "proxy", "sh", "-c", script).ok();
   }
 
-  /** Other nodes may take a moment to learn where the container is. */
+  /**
+   * Fetches a page by name from inside the container {@code proxy}. It retries, because other nodes
+   * need a moment to learn the container's location.
+   */
   private static String called(String name) {
     return inProxy(AWAIT.formatted("curl -fs -m 2 http://" + name + "/"));
   }
@@ -137,7 +141,7 @@ class KernelConnectTest extends OnKernelPlane {
 
     assertThat(inProxy("curl -fs -m 5 http://db/")).as("at once").isEqualTo("db");
     assertThat(ok("inspect proxy")).doesNotContain("\"desk\"");
-    ok("network connect --ip 10.0.19.77 desk proxy"); // the address is free again
+    ok("network connect --ip 10.0.19.77 desk proxy"); // The address has been released.
     assertThat(calling("proxy")).isEqualTo("front");
   }
 
@@ -172,14 +176,15 @@ class KernelConnectTest extends OnKernelPlane {
 
     ok("run --rm snapshot true");
     ok("rmi snapshot");
-    run(placed("newer", "w2", "desk")); // by which the node has heard all that came before
+    // Once this task runs, the node has processed all earlier events.
+    run(placed("newer", "w2", "desk"));
 
     assertThat(called("newer")).isEqualTo("newer-1");
     assertThat(calling("proxy")).isEqualTo("front");
     remove("newer");
   }
 
-  /** As Ansible and Watchtower do with each container that they create. */
+  /** Ansible and Watchtower do this with every container that they create. */
   @Test
   void aContainerThatDoesNotRunLeavesANetworkThatItWasCreatedOnAndComesBack() {
     page("create --name proxy --hostname front --network desk --ip 10.0.19.77");
@@ -192,7 +197,8 @@ class KernelConnectTest extends OnKernelPlane {
         .as("as its client has asked")
         .isEqualTo("[]");
 
-    run(placed("keeper", "w2", "desk")); // newer engines start it only while they have that network
+    // This task keeps the network on the engine, which newer engines need to start the container.
+    run(placed("keeper", "w2", "desk"));
     ok("stop -t 0 proxy");
     ok("network disconnect desk proxy");
     ok("network connect hall proxy");
@@ -208,7 +214,7 @@ class KernelConnectTest extends OnKernelPlane {
   @Test
   void aContainerIsFoundAtItsAddressOnTheOverlayWhileItRunsAndByThePresentName() {
     page("create --name former --hostname front --network desk");
-    ok("network connect local former"); // which its engine lists first
+    ok("network connect local former"); // The engine lists this network first.
     ok("start former");
     assertThat(calling("former")).isEqualTo("front");
 
@@ -268,7 +274,7 @@ class KernelConnectTest extends OnKernelPlane {
     }
   }
 
-  /** As {@code docker compose run} starts one. */
+  /** This is how {@code docker compose run} starts a container. */
   @Test
   void theFirstLookUpsOfAContainerThatIsConnectedBeforeItsStartSucceed() {
     String program = "for name in hall-page desk-page db; do dig +short $name; done";

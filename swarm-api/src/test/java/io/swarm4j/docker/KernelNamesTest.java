@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers find each other by name. */
+/** Checks that containers find each other by name with the kernel data plane. */
 class KernelNamesTest extends OnKernelPlane {
 
   @Test
@@ -87,7 +87,8 @@ class KernelNamesTest extends OnKernelPlane {
             .unixSocket(folder.resolve("m1.sock"))
             .start()) {
       DockerCli docker = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), folder);
-      assertThat(docker.run("version").ok()).contains("containerd"); // the engine was heard
+      // This shows that the API has reached the engine.
+      assertThat(docker.run("version").ok()).contains("containerd");
       String call = AWAIT.formatted("curl -f -s http://page/");
       for (String option : List.of("--init=false", "--dns=127.0.0.1")) {
         assertThat(

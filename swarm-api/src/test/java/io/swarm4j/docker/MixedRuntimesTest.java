@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Java tasks, processes and containers of one stack, on one node. */
+/** Runs a stack that combines Java tasks, processes and containers on one node. */
 @Tag("integration")
 @Timeout(120)
 class MixedRuntimesTest {

@@ -36,8 +36,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Engines of versions 28 and 29, which choose link-layer addresses at random, know a second
- * interval of health checks, protect their networks, and leave old fields out of their answers.
+ * Tests the behaviour that is specific to Docker Engine 28 and 29. These versions choose MAC
+ * addresses at random, support a start interval for health checks, protect their networks, and omit
+ * old fields from their responses.
  */
 @Timeout(60)
 @Tag("slow")
@@ -198,7 +199,7 @@ class NewerEnginesTest {
     assertThat(provideNetwork()).isNull();
   }
 
-  /** What the engine is told of a new network; null if it is told nothing. */
+  /** Provides a network, and returns the body of the create request, or null if none was sent. */
   private JsonNode provideNetwork() {
     try (EngineConnection connection =
         EngineConnection.open(engine.address(), Duration.ofSeconds(30))) {
@@ -207,7 +208,7 @@ class NewerEnginesTest {
     return engine.told().get("/networks/create");
   }
 
-  /** What the engine is told of a task's container. */
+  /** Prepares a task's container, and returns the body of the create request. */
   private JsonNode create(ContainerSpec spec, ContainerNetworking networking) throws Exception {
     await(connect(networking).create(TestTask.of(spec).context()).prepare());
     return engine.told().get("/containers/create");

@@ -23,18 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An engine with one image, one network and one container, which replays what version 28.5.2 has
- * answered.
+ * A fake Docker Engine with one image, one network and one container. It replays responses that
+ * were recorded from version 28.5.2.
  *
- * <p>The answers of version 29 are not recorded but derived: they lack what the version history of
- * the Engine API lists as removed in 1.52, and have the fields that 29.7 adds to containers. A real
- * engine puts the removed fields back for clients of older versions; this one does not.
+ * <p>The responses of version 29 are derived from these recordings. They omit the fields that API
+ * version 1.52 has removed, and add the container fields of 29.7. A real engine restores the
+ * removed fields for older clients, but this fake does not.
  */
 final class RecordedEngine implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String CONTAINER = read("running.json").get("Id").asText();
 
-  /** Of the engine, with the newest and the oldest version of its API. */
+  /** An engine version, with the minor numbers of its newest and oldest API version. */
   enum Version {
     V28(51, 24),
     V29(55, 44);
@@ -61,7 +61,7 @@ final class RecordedEngine implements AutoCloseable {
     this(folder, version.newest, version.oldest);
   }
 
-  /** One that speaks the versions from 1.{@code oldest} to 1.{@code newest}. */
+  /** Creates an engine that supports the API versions from 1.{@code oldest} to 1.{@code newest}. */
   RecordedEngine(Path folder, int newest, int oldest) {
     this.newest = newest;
     this.oldest = oldest;
@@ -80,12 +80,12 @@ final class RecordedEngine implements AutoCloseable {
     return EngineAddress.of("unix://" + socket);
   }
 
-  /** The last body that came, by path. */
+  /** Returns the last request body for each path. */
   Map<String, JsonNode> told() {
     return told;
   }
 
-  /** Lets the container's program end, and tells it as an event. */
+  /** Marks the container as exited, and sends the corresponding event. */
   void endContainer() {
     exited = true;
     ObjectNode event = (ObjectNode) read("died.json");
@@ -95,13 +95,13 @@ final class RecordedEngine implements AutoCloseable {
     events.thenAccept(sink -> sink.write((event + "\n").getBytes(UTF_8)));
   }
 
-  /** Becomes another version, without a word to its clients. */
+  /** Changes the supported API versions without notifying the clients. */
   void upgrade(int newNewest, int newOldest) {
     newest = newNewest;
     oldest = newOldest;
   }
 
-  /** Refuses to remove the network from now on. */
+  /** Makes all later requests to remove the network fail. */
   void useNetwork() {
     networkInUse = true;
   }
@@ -160,7 +160,8 @@ final class RecordedEngine implements AutoCloseable {
   private JsonNode containers() {
     JsonNode list = read("containers.json");
     String task = list.at("/0/Labels/io.swarm4j.task").asText();
-    ((ObjectNode) list.get(0)).putArray("Names").add("/web.1." + task); // as a runtime names it
+    // Use the name that the runtime would give the container.
+    ((ObjectNode) list.get(0)).putArray("Names").add("/web.1." + task);
     if (is29()) {
       list.get(0).withObject("/Health").put("Status", "none").put("FailingStreak", 0);
     }

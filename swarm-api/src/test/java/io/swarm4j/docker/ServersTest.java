@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that are processes, each with a server's place and the kernel's data plane. */
+/** Tests nodes that run as separate processes on their own hosts, with the kernel data plane. */
 @Tag("integration")
 @Timeout(180)
 class ServersTest {
@@ -175,7 +175,8 @@ class ServersTest {
           .isTrue();
       assertThat(docker.run("exec", "late", "sh", "-c", call).ok()).startsWith("web-1");
       docker.run("network", "disconnect", "back", "late").ok();
-      docker.run("network", "disconnect", "bridge", "late").ok(); // the engine's own
+      // This network belongs to the engine.
+      docker.run("network", "disconnect", "bridge", "late").ok();
       docker.run("rm", "-f", "late").ok();
       one.swarm().services().remove("web");
       assertThatThrownBy(() -> one.swarm().networks().remove("back"))
@@ -189,7 +190,8 @@ class ServersTest {
       assertThat(one.swarm().await(view -> view.services().isEmpty(), LONG)).isTrue();
       String alone =
           "for i in $(seq 300); do [ -e /sys/class/net/eth0 ] || exit 0; sleep 0.1; done; exit 1";
-      docker.run("exec", "left", "sh", "-c", alone).ok(); // it has lost its address with its place
+      // Removing the placeholder service has disconnected the container.
+      docker.run("exec", "left", "sh", "-c", alone).ok();
       docker.run("rm", "-f", "left").ok();
       one.swarm().networks().remove("back");
 
@@ -217,7 +219,10 @@ class ServersTest {
             .withNetworks(List.of(NetworkAttachmentSpec.of("back"))));
   }
 
-  /** From outside at each server, and by name from a container on each. */
+  /**
+   * Asserts that the tasks respond at the published port of each server, and by name from a
+   * container on each server.
+   */
   private static void answersEverywhere(String... tasks) {
     for (Host host : HOSTS.all()) {
       assertThat(answers("curl -s -m 5 http://" + host.address() + ":5000/", host, tasks.length))

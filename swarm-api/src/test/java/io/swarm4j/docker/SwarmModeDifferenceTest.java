@@ -30,9 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same commands of the docker command line on Docker's own swarm mode and on this engine, each
- * with containers of a real engine: a user sees the same. What differs on purpose is listed in
- * docs/differences.md.
+ * Runs the same docker CLI commands against Docker's swarm mode and against Swarm4J, both with real
+ * containers, and compares the output. docs/differences.md lists the intended differences.
  */
 @Tag("integration")
 @Timeout(400)
@@ -44,7 +43,7 @@ class SwarmModeDifferenceTest {
   private static final String NETWORK_MODE = "container HostConfig.NetworkMode";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Times, and what follows from the machine. */
+  /** Matches the fields that are not compared, because they depend on the time or the machine. */
   private static final Pattern VOLATILE =
       Pattern.compile(
           ".* (.*At|Version\\.Index|Created|.*Timestamp|.*\\.StartedAt)"
@@ -53,7 +52,7 @@ class SwarmModeDifferenceTest {
 
   @TempDir Path dir;
 
-  /** One of the two, as a user has it before him. */
+  /** One of the two swarms under comparison, as a user of the CLI sees it. */
   private record Side(
       String commands, Host engine, CompletableFuture<Map<String, String>> details) {
 
@@ -77,7 +76,7 @@ class SwarmModeDifferenceTest {
       throw new AssertionError("it succeeded: " + String.join(" ", words));
     }
 
-    /** Waits until a line of what a command prints is as it shall be. */
+    /** Repeats a command until its output contains the expected line. */
     String untilLine(String expected, String... words) throws InterruptedException {
       long end = System.nanoTime() + TIMEOUT_NANOS;
       List<String> seen = List.of();
@@ -88,7 +87,7 @@ class SwarmModeDifferenceTest {
       return seen.contains(expected) ? expected : seen.toString();
     }
 
-    /** Waits until a command prints what it shall. */
+    /** Repeats a command until it prints the expected output. */
     String until(String expected, String... words) throws InterruptedException {
       long end = System.nanoTime() + TIMEOUT_NANOS;
       String seen = "";
@@ -103,7 +102,7 @@ class SwarmModeDifferenceTest {
     }
   }
 
-  /** Without what must differ: ids, addresses of sockets. */
+  /** Replaces the ids and socket addresses, which always differ. */
   private static String normal(String text) {
     return text.replaceAll("\\b[0-9a-z]{25}\\b", "<id>")
         .replaceAll("\\b[0-9a-f]{64}\\b", "<container>")
@@ -134,7 +133,7 @@ class SwarmModeDifferenceTest {
       assertThat(own.join()).containsExactlyElementsOf(theirs.join());
       Set<String> expected = documented();
       if ("bridge".equals(swarmMode.details().join().get(NETWORK_MODE))) {
-        expected.remove(NETWORK_MODE); // newer engines use that name, too
+        expected.remove(NETWORK_MODE); // Newer engines also report "bridge".
       }
       assertThat(differing(swarmMode.details().join(), swarm4j.details().join()))
           .as("fields that differ, and those that docs/differences.md tells of")
@@ -142,7 +141,7 @@ class SwarmModeDifferenceTest {
     }
   }
 
-  /** Fields of inspections whose values differ. */
+  /** Returns the names of the inspected fields whose values differ. */
   private static Set<String> differing(Map<String, String> theirs, Map<String, String> own) {
     Set<String> names = new TreeSet<>(theirs.keySet());
     names.addAll(own.keySet());
@@ -150,7 +149,7 @@ class SwarmModeDifferenceTest {
     return names;
   }
 
-  /** Fields of inspections that the documentation names in its list of differences. */
+  /** Returns the inspected fields that docs/differences.md lists. */
   private static Set<String> documented() throws IOException {
     Path docs = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("differences.md");
     String all = Files.readString(docs);
@@ -162,7 +161,7 @@ class SwarmModeDifferenceTest {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** What inspections tell of the service, a task and its container, by field. */
+  /** Inspects the service, one task and its container, and returns all values by field name. */
   private static Map<String, String> details(Side side) throws IOException {
     Map<String, String> all = new TreeMap<>();
     flatten("service", side.docker("service", "inspect", "pay"), all);
@@ -171,7 +170,8 @@ class SwarmModeDifferenceTest {
     String container = side.engine.docker("ps", "-q", "--filter", "name=" + task);
     flatten("container", side.engine.docker("inspect", "--type", "container", container), all);
     all.keySet().removeIf(name -> VOLATILE.matcher(name).matches());
-    all.values().removeIf(Set.of("", "[]", "null", "default")::contains); // all say nothing
+    // These values all mean that a field is not set.
+    all.values().removeIf(Set.of("", "[]", "null", "default")::contains);
     return all;
   }
 
@@ -215,7 +215,8 @@ class SwarmModeDifferenceTest {
 
   private static List<String> carryOut(Side side) throws Exception {
     List<String> seen = new ArrayList<>();
-    // Docker asks the registry of a tag before each task: this one is on the host, and is closed.
+    // Docker contacts a tag's registry before each task starts, so the tags name a closed port on
+    // the host.
     side.engine.docker("tag", "swarm4j/payroll:1", "127.0.0.1:1/payroll:1");
     side.engine.docker("tag", "swarm4j/payroll:2", "127.0.0.1:1/payroll:2");
     String running = "Running";

@@ -37,7 +37,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A swarm whose nodes have an engine each: what befalls one engine is the swarm's to mend. */
+/**
+ * Checks that a swarm recovers from the failure of a Docker Engine. Each node has its own engine.
+ */
 @Tag("integration")
 @Timeout(300)
 class SwarmOnDockerTest {
@@ -195,7 +197,8 @@ class SwarmOnDockerTest {
                 .start()) {
       swarm.networks().create(NetworkSpecBuilder.builder().name("desk").attachable(true).build());
       DockerCli docker = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), folder);
-      assertThat(docker.run("version").ok()).contains("containerd"); // the engine was heard
+      // This shows that the API has reached the engine.
+      assertThat(docker.run("version").ok()).contains("containerd");
       String run = "run -d --name guest --network desk swarm4j/base sleep 1000";
       String id = docker.run(run.split(" ")).ok().strip();
       assertThat(swarm.await(SwarmOnDockerTest::hasToldItsAddress, TIMEOUT)).isTrue();

@@ -37,7 +37,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two tenants and a router on a manager and two workers, with the kernel's data plane. */
+/**
+ * Tests two tenants and a shared router on one manager and two workers, with the kernel data plane.
+ */
 @Tag("integration")
 @Timeout(400)
 class TenantsOnServersTest {
@@ -46,7 +48,10 @@ class TenantsOnServersTest {
   private static final Duration LONG = Duration.ofSeconds(120);
   private static final String BASE = "swarm4j/base";
 
-  /** A task adds its owner to the page in its volume, so a shared volume would name two. */
+  /**
+   * The stack of each tenant. A task appends its owner to the page in its volume, so a volume that
+   * was shared by mistake would show two owners.
+   */
   private static final String STACK =
       """
       x-server: &server
@@ -74,14 +79,14 @@ class TenantsOnServersTest {
   private Swarm swarm;
   private EngineApi api;
 
-  /** A scope, with the docker CLI of its tenant. */
+  /** A scope, with a docker CLI that is authenticated as its tenant. */
   private record Tenant(String name, Swarm scope, DockerCli cli) {
     Said docker(String input, String command, String... more) {
       Stream<String> words = Stream.of(("--tlsverify " + command).split(" "));
       return cli.runWithInput(input, Stream.concat(words, Stream.of(more)).toArray(String[]::new));
     }
 
-    /** Runs a line in a task, by the tenant's own {@code docker exec}. */
+    /** Runs a shell command in a task through the tenant's {@code docker exec}. */
     String in(Task task, String line) {
       String container = scope.view().nameOf(task) + "." + task.id();
       return docker("", "exec " + container + " sh -c", line).ok();
@@ -132,14 +137,17 @@ class TenantsOnServersTest {
     return "mkdir /www; printf " + page + " > /www/index.html; exec busybox httpd -f -p 80 -h /www";
   }
 
-  /** A line that prints the page of each target, once it answers. */
+  /**
+   * Returns a shell command that prints the page of each target, retrying until the target
+   * responds.
+   */
   private static String pages(Stream<?> targets) {
     return "for at in "
         + words(targets)
         + "; do for i in $(seq 60); do curl -fs -m 2 http://$at/ && break; sleep 0.5; done; echo; done";
   }
 
-  /** A line that prints those targets that answer; it tries all at once. */
+  /** Returns a shell command that tries all targets in parallel, and prints those that respond. */
   private static String reached(Stream<?> targets) {
     return "for at in "
         + words(targets)
@@ -203,7 +211,7 @@ class TenantsOnServersTest {
     }
   }
 
-  /** On a worker, which learns of the scopes from its manager. */
+  /** Starts the router on a worker, which has to learn about the scopes from its manager. */
   private Task startRouter() {
     swarm
         .stacks()
@@ -223,7 +231,8 @@ class TenantsOnServersTest {
   }
 
   /**
-   * Starts a server on two hosts and one on the default bridge of each; returns where they listen.
+   * Starts one server in the host network and one on the default bridge of two hosts, and returns
+   * their addresses.
    */
   private List<String> listenOnNodes() {
     List<String> targets = new ArrayList<>();
@@ -294,7 +303,7 @@ class TenantsOnServersTest {
             .orElseThrow();
     assertThat(tenant.in(web, reached(targets.stream()))).isEmpty();
 
-    // The engine's own name server knows the containers of the engine's networks.
+    // Also query the engine's DNS server, which knows the containers on the engine's networks.
     String names =
         "for at in "
             + words(tasks.stream())

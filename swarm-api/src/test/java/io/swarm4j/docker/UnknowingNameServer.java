@@ -10,7 +10,10 @@ import java.net.DatagramSocket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A name server that says of every name that it does not exist, as public ones do of services. */
+/**
+ * A DNS server that answers every query with NXDOMAIN, as a public server does for the name of a
+ * service.
+ */
 final class UnknowingNameServer implements AutoCloseable {
   private static final int PORT = 53;
 
@@ -22,7 +25,7 @@ final class UnknowingNameServer implements AutoCloseable {
     new Thread(this::serve, "unknowing-name-server").start();
   }
 
-  /** The bytes of each query, as text. */
+  /** Returns the raw bytes of each query as Latin-1 text. */
   List<String> questions() {
     return questions;
   }
@@ -34,8 +37,8 @@ final class UnknowingNameServer implements AutoCloseable {
         DatagramPacket packet = new DatagramPacket(message, message.length);
         socket.receive(packet);
         questions.add(new String(message, 0, packet.getLength(), ISO_8859_1));
-        message[2] |= (byte) 0x80; // a response
-        message[3] = (byte) 0x83; // recursion is available, and there is no such name
+        message[2] |= (byte) 0x80; // Mark the message as a response.
+        message[3] = (byte) 0x83; // Set "recursion available" and NXDOMAIN.
         socket.send(packet);
       }
     } catch (IOException failure) {

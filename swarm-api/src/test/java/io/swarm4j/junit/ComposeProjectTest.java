@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.Extension;
 
-/** A file for Docker Compose that has no line of Swarm4J, with a stand-in and a built service. */
+/**
+ * Runs an unmodified Docker Compose file, with one service that a {@link StandIn} replaces and one
+ * service that has a build section.
+ */
 @Tag("slow")
 @ExtendWith(ComposeProjectTest.FreePort.class)
 @SwarmTest(
@@ -43,7 +46,9 @@ import org.junit.jupiter.api.extension.Extension;
 class ComposeProjectTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** Chooses the file's fixed port before the file is read. */
+  /**
+   * Chooses a free port for the compose file's variable {@code SHOP_PORT} before the file is read.
+   */
   static final class FreePort implements Extension {
     FreePort() {
       try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -54,7 +59,7 @@ class ComposeProjectTest {
     }
   }
 
-  /** Registered in {@code META-INF/services}. */
+  /** The stand-in for the store's image, which is registered in {@code META-INF/services}. */
   public static final class Stores implements StandIn {
     @Override
     public Optional<Program> programFor(String repository, String tag) {
@@ -73,7 +78,7 @@ class ComposeProjectTest {
     }
   }
 
-  /** Answers with its tag and the files that it was initialized with. */
+  /** A server that replies with its image tag and the contents of its initialization files. */
   public static final class Store {
     public static void main(String[] args) throws Exception {
       Path files = Path.of(System.getenv("SWARM_ROOT_DIR"), "init.d");
@@ -82,14 +87,14 @@ class ComposeProjectTest {
     }
   }
 
-  /** The store's client. */
+  /** A client that prints the response of {@link Store}. */
   public static final class Ask {
     public static void main(String[] args) throws IOException {
       System.out.println(Wire.ask(args[0], 7071));
     }
   }
 
-  /** Answers with its folder, and what the migration has left there. */
+  /** A server that replies with its directory and the data that the migration has written there. */
   public static final class App {
     public static void main(String[] args) throws Exception {
       Path folder = Path.of(URI.create(System.getenv("FOLDER")));

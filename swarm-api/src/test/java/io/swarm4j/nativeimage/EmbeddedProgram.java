@@ -14,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What {@link NativeImageTest} watches: much of what a swarm in one JVM can do. */
+/**
+ * The program that {@link NativeImageTest} instruments. It exercises most features of an embedded
+ * swarm.
+ */
 final class EmbeddedProgram {
   private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -23,7 +26,7 @@ final class EmbeddedProgram {
   public static void main(String[] args) throws IOException {
     Path folder = Path.of(args[0]);
     run(folder);
-    run(folder); // reads what the first one has stored
+    run(folder); // The second run reads the state that the first run has stored.
     ReflectionRecorder.seen().forEach(System.out::println);
   }
 

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** GraalVM's native-image learns from hints in the artifacts what is looked up at run time. */
+/**
+ * Checks that the artifacts contain GraalVM native-image hints for everything that is looked up at
+ * run time.
+ */
 @Tag("slow")
 class NativeImageTest {
   private static final String HINTS = "META-INF/native-image/io.swarm4j/";

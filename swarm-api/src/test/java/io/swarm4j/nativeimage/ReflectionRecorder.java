@@ -16,15 +16,15 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * An agent that writes down what the classes of {@code swarm-embedded}, and those of libraries
- * without hints of their own, look up by reflection or load as a resource.
+ * A Java agent that records reflective lookups and resource loads. It instruments the classes of
+ * {@code swarm-embedded} and the libraries that have no native-image hints of their own.
  */
 public final class ReflectionRecorder {
   private static final List<String> CALLERS = List.of("io/swarm4j/", "org/snakeyaml/");
   private static final List<String> OTHERS =
       List.of("io/swarm4j/nativeimage/", "io/swarm4j/network/shaded/");
 
-  /** What native-image has to be told for a call, by the owner and the name of the method. */
+  /** The kind of native-image hint that each call needs, by class and method name. */
   private static final Map<String, Map<String, String>> HINTS =
       Map.of(
           "java/lang/Class",
@@ -79,12 +79,12 @@ public final class ReflectionRecorder {
         });
   }
 
-  /** What was looked up, each as the hint that it needs and a name. */
+  /** Returns the recorded lookups, each as the kind of hint followed by a name. */
   static Set<String> seen() {
     return SEEN;
   }
 
-  /** Called by the watched classes. */
+  /** Records a lookup. The instrumented classes call this method. */
   public static void saw(Object subject, String hint) {
     if (subject instanceof Class<?> type) {
       SEEN.add(hint + " " + type.getName());
@@ -110,7 +110,10 @@ public final class ReflectionRecorder {
     return writer.toByteArray();
   }
 
-  /** Tells {@link #saw} of a call: its result, or before it the class or the resource's name. */
+  /**
+   * Inserts a call of {@link #saw} at each lookup. It passes the class or resource name before the
+   * lookup, or the result after it.
+   */
   private static final class Calls extends MethodVisitor {
     Calls(MethodVisitor next) {
       super(Opcodes.ASM9, next);

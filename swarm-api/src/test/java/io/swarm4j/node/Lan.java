@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network of this test alone, in which each process may have a machine's place: a namespace with
- * an address of its own, at one of two bridges. Moving some to the other bridge cuts the network. A
- * router joins them to machines on networks of their own. Needs Linux and root.
+ * A private network for one test, in which each simulated machine is a network namespace with its
+ * own address. Machines are attached to one of two bridges, so moving some of them to the other
+ * bridge partitions the network. A router connects them to machines on separate subnets. This class
+ * needs Linux and root.
  */
 final class Lan implements AutoCloseable {
   private final String name = "s4jp" + ProcessHandle.current().pid();
@@ -27,7 +28,7 @@ final class Lan implements AutoCloseable {
     run(List.of("nsenter", "--net=/run/netns/" + name, "sysctl", "-qw", "net.ipv4.ip_forward=1"));
   }
 
-  /** Whether namespaces can be made here. */
+  /** Checks whether this process can create network namespaces. */
   static boolean isPossible() {
     return Files.isWritable(Path.of("/proc/sys/kernel/hostname"))
         && (Files.exists(Path.of("/sbin/ip")) || Files.exists(Path.of("/usr/sbin/ip")));
@@ -38,13 +39,13 @@ final class Lan implements AutoCloseable {
     namespaces.add(namespace);
   }
 
-  /** Adds the machine of a number from 1 on. */
+  /** Adds the machine with the given number, starting at 1. */
   void add(int number) {
     machine(number, address(number) + "/24", "10.77.0.254");
     ip("-n", name, "link", "set", port(number), "master", "one", "up");
   }
 
-  /** Adds a machine that only the router joins to all others. */
+  /** Adds a machine that the other machines can reach only through the router. */
   void addBehindRouter(int number) {
     String gateway = "10.78." + number + ".254";
     machine(number, addressBehindRouter(number) + "/24", gateway);
@@ -95,7 +96,7 @@ final class Lan implements AutoCloseable {
     return "10.78." + number + ".1";
   }
 
-  /** What a command has to begin with in order to run on a machine. */
+  /** Returns the command prefix that runs a program on a machine. */
   List<String> on(int number) {
     return List.of("nsenter", "--net=/run/netns/" + place(number));
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users notice of another manager that leads, and of a leader that stands still: nothing. */
+/** Checks that users are not affected when the leader changes or pauses. */
 @Timeout(240)
 @Tag("slow")
 class LeaderChangesTest {
@@ -52,7 +52,7 @@ class LeaderChangesTest {
     return nodes.own(
         nodes
             .builder(name)
-            .cluster(ClusterSpec.DEFAULT) // no node is missed on a busy machine
+            .cluster(ClusterSpec.DEFAULT) // The default heartbeat period tolerates a busy machine.
             .images(ECHO)
             .publishOnLocalhost(true)
             .start());
@@ -90,8 +90,9 @@ class LeaderChangesTest {
   }
 
   /**
-   * Waits for longer than an election takes: a leader that steps down right after it was elected
-   * wins again, because the timers of its followers have just begun.
+   * Checks whether the manager loses its leadership. The wait is longer than one election, because
+   * a leader that steps down right after its election wins again while its followers' timers are
+   * still fresh.
    */
   private static boolean isReplaced(SwarmNode manager, SwarmNode seenBy) {
     return seenBy

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link NodeProgram} that runs. */
+/** Controls a process that runs {@link NodeProgram}. */
 final class NodeProcess implements AutoCloseable {
   final String name;
   private final List<String> prefix;
@@ -21,16 +21,16 @@ final class NodeProcess implements AutoCloseable {
   private PrintWriter in;
 
   /**
-   * Starts a node; {@link #awaitReady} waits for it.
+   * Starts a node. Call {@link #awaitReady} to wait for it.
    *
-   * @param prefix a command that the process is started by; empty for none
-   * @param seconds argument of the command that each task runs; tells it from all others
+   * @param prefix the command that wraps the JVM, or an empty list
+   * @param seconds the argument of each task's command, which identifies the processes of this test
    */
   NodeProcess(Path root, String name, String listen, String seconds, List<String> prefix) {
     this(root, name, listen, seconds, prefix, System.getProperty("java.class.path"));
   }
 
-  /** Starts a node of the version that is on a class path. */
+  /** Starts a node with the Swarm4J version on the given class path. */
   NodeProcess(
       Path root,
       String name,
@@ -45,7 +45,7 @@ final class NodeProcess implements AutoCloseable {
     start(classPath);
   }
 
-  /** Starts it again, after it was killed, with the version that is on a class path. */
+  /** Restarts the killed node with the Swarm4J version on the given class path. */
   void start(String otherClassPath) {
     classPath = otherClassPath;
     start();
@@ -66,7 +66,7 @@ final class NodeProcess implements AutoCloseable {
     return words;
   }
 
-  /** Starts it, or starts it again after it was killed; {@link #awaitReady} waits for it. */
+  /** Starts or restarts the process. Call {@link #awaitReady} to wait for it. */
   void start() {
     try {
       process =
@@ -80,7 +80,7 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Waits until it obeys. */
+  /** Waits until the node accepts commands. */
   void awaitReady() {
     try {
       if (!"READY".equals(nextAnswer())) {
@@ -95,7 +95,7 @@ final class NodeProcess implements AutoCloseable {
     return directory.resolveSibling(name + ".err");
   }
 
-  /** Has it obey a command; fails if it refuses. */
+  /** Sends a command and returns its result. Fails if the node reports an error. */
   String ask(String line) {
     String answer = tryAsk(line);
     if (!answer.startsWith("OK")) {
@@ -104,7 +104,7 @@ final class NodeProcess implements AutoCloseable {
     return answer.substring(2).strip();
   }
 
-  /** Has it obey a command; returns what it answers, whatever that is. */
+  /** Sends a command and returns the raw response, which may be an error. */
   String tryAsk(String line) {
     in.println(line);
     try {
@@ -114,7 +114,7 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Log lines may stand between the answers. */
+  /** Reads the next response, skipping log lines. */
   private String nextAnswer() throws IOException {
     for (String line = out.readLine(); line != null; line = out.readLine()) {
       if (line.equals("READY") || line.startsWith("OK") || line.startsWith("ERR")) {
@@ -124,7 +124,7 @@ final class NodeProcess implements AutoCloseable {
     return null;
   }
 
-  /** Whether a process was started by this node. */
+  /** Checks whether the process with the given id is a child of this node. */
   boolean hasStarted(long pid) {
     return ProcessHandle.of(pid)
         .flatMap(ProcessHandle::parent)
@@ -132,16 +132,20 @@ final class NodeProcess implements AutoCloseable {
         .isPresent();
   }
 
-  /** As {@code kill -9}. */
+  /** Kills the process, as {@code kill -9} does. */
   void kill() {
     process.destroyForcibly().onExit().join();
   }
 
-  /** Lets it stand still for a while, as in a long collection of garbage, and go on for as long. */
+  /**
+   * Suspends the process for the given time, as a long GC pause would, and then lets it run for the
+   * same time.
+   */
   void standStill(Duration pause) {
     String seconds = pause.toMillis() / 1000.0 + "";
     String script =
-        "kill -STOP $0 && sleep $1; kill -CONT $0 && sleep $1"; // $0 is the first of its arguments
+        // With sh -c, $0 is the first argument.
+        "kill -STOP $0 && sleep $1; kill -CONT $0 && sleep $1";
     try {
       int failed =
           new ProcessBuilder("sh", "-c", script, String.valueOf(process.pid()), seconds)
@@ -156,7 +160,7 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** As a service manager stops it. */
+  /** Stops the node gracefully, and returns its exit code. */
   int stop() {
     in.close();
     return process.onExit().join().exitValue();

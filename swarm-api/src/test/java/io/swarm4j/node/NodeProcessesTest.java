@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A swarm of six processes through the death of each of them and, where namespaces can be made,
- * through partitions of their network.
+ * Tests a swarm of six processes by killing each of them. If network namespaces are available, it
+ * also partitions their network.
  */
 @Timeout(600)
 @Tag("slow")
@@ -30,7 +30,7 @@ class NodeProcessesTest {
   private final List<NodeProcess> all = new ArrayList<>();
   private final Set<String> written = new LinkedHashSet<>();
 
-  /** An argument of sleep that no other test uses: tells this test's tasks from all others. */
+  /** A unique argument for {@code sleep}, by which this test recognizes its own tasks. */
   private final String seconds = "86" + ProcessHandle.current().pid() + ".0625";
 
   private Lan lan;
@@ -111,7 +111,10 @@ class NodeProcessesTest {
     awaitFullCount(manager, "the death of " + victim.name);
   }
 
-  /** Cuts a minority off: the others go on without it, and it comes back without a trace. */
+  /**
+   * Partitions a minority from the swarm, checks that the majority continues, and then checks that
+   * the minority rejoins cleanly.
+   */
   private void cutOff(List<Integer> minority) {
     NodeProcess majority =
         all.get(
@@ -119,7 +122,7 @@ class NodeProcessesTest {
     List<Integer> numbers = minority.stream().map(index -> index + 1).toList();
     lan.cut(numbers);
     CompletableFuture<String> attempt = null;
-    if (minority.get(0) < 3) { // a manager without a majority
+    if (minority.get(0) < 3) { // The first three nodes are managers.
       NodeProcess alone = all.get(minority.get(0));
       attempt = CompletableFuture.supplyAsync(() -> alone.tryAsk("config in-the-minority"));
     }
@@ -130,7 +133,7 @@ class NodeProcessesTest {
     assertThat(majority.ask("await web")).isEqualTo("Converged");
     lan.heal(numbers);
     if (attempt != null && attempt.join().startsWith("OK")) {
-      written.add("in-the-minority"); // confirmed once the network was whole again
+      written.add("in-the-minority"); // The write was confirmed after the partition had healed.
     }
     awaitFullCount(majority, "the partition of " + minority);
   }
@@ -153,8 +156,8 @@ class NodeProcessesTest {
   }
 
   /**
-   * Until what the manager knows is what the machine runs: a node that is back before it was missed
-   * has yet to say that its tasks are gone.
+   * Waits until the manager's state matches the processes that really run. A node that restarts
+   * before it is marked as down must first report that its tasks are gone.
    */
   private void awaitFullCount(NodeProcess manager, String event) {
     long processes = -1;

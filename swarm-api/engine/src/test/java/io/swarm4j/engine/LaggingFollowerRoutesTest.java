@@ -36,12 +36,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Calls every writing route on a follower whose copy says that there is nothing to do. A new route
- * fails here until it has a row, or is listed as one that stores nothing.
+ * Calls every writing route on a follower whose stale replica suggests that the call has nothing to
+ * do. This test fails for a new route until the route has a {@link Row} or is listed in {@code
+ * STORE_NOTHING}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LaggingFollowerRoutesTest {
-  /** They act on one node, or on its membership. */
+  /** The routes that store nothing, because they act on a single node or on its membership. */
   private static final String STORE_NOTHING =
       """
       POST /auth, POST /build/prune, POST /images/prune, POST /volumes/prune, \
@@ -54,10 +55,11 @@ class LaggingFollowerRoutesTest {
       """;
 
   /**
-   * A request, which the leader gets first.
+   * A test case for one route. The request is sent first to the leader and then to the follower.
    *
-   * @param ready makes the request a change at the leader, before each of the two calls
-   * @param id stands for the variable in the path
+   * @param ready runs before each of the two calls, and prepares the leader's state so that the
+   *     request changes it
+   * @param id the value of the variable in the route's path
    */
   private record Row(
       String route, Runnable ready, String id, Supplier<String> query, String body) {}

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A manager that has lost the quorum still answers for itself. */
+/** Checks that a manager that has lost its quorum still answers requests about its own node. */
 @Timeout(120)
 @Tag("slow")
 class LeaderlessManagerTest {
@@ -80,7 +80,7 @@ class LeaderlessManagerTest {
 
   private static void awaitUnready(Requests requests, String reason) {
     String reasons = "";
-    while (!reasons.contains(reason)) { // the time limit of the test ends it
+    while (!reasons.contains(reason)) { // The test's timeout bounds this loop.
       reasons = new String(requests.get("/readyz").raw().body(), UTF_8);
     }
   }

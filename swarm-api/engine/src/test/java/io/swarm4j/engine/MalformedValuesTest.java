@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Any value in any place: a client is told what is wrong with its request, and never that the
- * server has failed.
+ * Puts malformed values into every position of a request. The response must always describe the
+ * client's error, and never report a server failure.
  */
 @Feature("S06")
 @Tag("slow")
@@ -95,7 +95,10 @@ class MalformedValuesTest {
     fixture.close();
   }
 
-  /** The reference answers some refusals of its managers with 500, under this code of theirs. */
+  /**
+   * Records a failure if the response is a server error. Docker itself returns 500 for some
+   * rejected requests, so those messages are allowed.
+   */
   private static void check(String what, Requests.Answer answer, List<String> failed) {
     boolean known =
         answer.message().startsWith("rpc error: code = Unknown")
@@ -105,7 +108,7 @@ class MalformedValuesTest {
     }
   }
 
-  /** Each place of a tree, as something that puts another value there. */
+  /** Collects a setter for each position in a JSON tree. */
   private static void places(JsonNode tree, List<Consumer<JsonNode>> found) {
     if (tree instanceof ObjectNode object) {
       for (String name : List.copyOf(names(object))) {

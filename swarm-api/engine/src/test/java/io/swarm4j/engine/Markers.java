@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Plants marked secrets in the text fields of records, and finds them again. */
+/**
+ * Plants unique marker strings in the text fields of records, and detects them in output. Tests use
+ * the markers as secrets that must not leak.
+ */
 final class Markers {
   private static final int PART = 8;
 
@@ -30,15 +33,16 @@ final class Markers {
   private final Set<String> exempt;
 
   /**
-   * Plants in all text fields but some.
+   * Creates markers for all text fields except the exempt ones.
    *
-   * @param exempt those as {@code Type.field}, or {@code Type} for all of one type
+   * @param exempt the fields to skip, as {@code Type.field}, or as {@code Type} for all fields of a
+   *     type
    */
   Markers(Set<String> exempt) {
     this.exempt = exempt;
   }
 
-  /** A new secret, which has nothing in common with the others. */
+  /** Returns a new random marker, and remembers the place for which it was created. */
   String next(String place) {
     StringBuilder marker = new StringBuilder();
     random.ints(2 * PART, 'a', 'z' + 1).forEach(marker::appendCodePoint);
@@ -46,12 +50,15 @@ final class Markers {
     return marker.toString();
   }
 
-  /** All secrets so far. */
+  /** Returns all markers that have been created. */
   Set<String> all() {
     return Set.copyOf(places.keySet());
   }
 
-  /** The places whose secret is in a text, wholly or half, whatever stands between its letters. */
+  /**
+   * Returns the places whose marker, or half of it, occurs in the text. Case and non-letters are
+   * ignored, so that a reformatted marker is found too.
+   */
   Set<String> foundIn(String text) {
     String letters = text.replace("\\u0000", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", "");
     Set<String> found = new TreeSet<>();
@@ -65,7 +72,10 @@ final class Markers {
     return found;
   }
 
-  /** A copy with a new secret in each text field, also in those of the records in it. */
+  /**
+   * Returns a copy of the record with a new marker in each text field, including the fields of
+   * nested records.
+   */
   @SuppressWarnings("unchecked")
   <T extends Record> T plant(T record) {
     try {
@@ -116,7 +126,7 @@ final class Markers {
     return value;
   }
 
-  /** The text fields that a type can have, and in which nothing was planted so far. */
+  /** Returns the text fields that are reachable from a type and have not received a marker yet. */
   List<String> missedIn(Type type) {
     List<String> missed = new ArrayList<>();
     if (type instanceof ParameterizedType generic) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node shows to those who watch it. */
+/** Tests the routes of a node's monitor port. */
 @Timeout(120)
 class MonitorApiTest {
   @TempDir private Path folder;

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Where a node has a Docker Engine, one socket serves both: the swarm, and all that the engine
- * knows beside it. The node {@code w1} has none.
+ * Checks that a node with a Docker Engine serves both the swarm's routes and the engine's routes on
+ * one socket. The node {@code w1} has no engine.
  */
 @Tag("integration")
 @Timeout(300)
@@ -252,7 +252,8 @@ class OneSocketTest {
     Path context = Files.createDirectories(folder.resolve("context"));
     Files.writeString(
         context.resolve("Dockerfile"), "FROM swarm4j/base\nCOPY large /large\nCMD [\"true\"]\n");
-    Files.write(context.resolve("large"), new byte[9 << 20]); // beyond what a request here may hold
+    // The file exceeds the size limit for the swarm's own requests.
+    Files.write(context.resolve("large"), new byte[9 << 20]);
     DockerCli cli = cli(DockerCli.installed().get(DockerCli.installed().size() - 1));
     assertThat(cli.run("build", "-q", "-t", "built:1", context.toString()).ok())
         .startsWith("sha256:");

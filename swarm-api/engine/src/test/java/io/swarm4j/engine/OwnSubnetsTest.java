@@ -28,7 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** In user space a network has addresses of this machine, or is refused. */
+/**
+ * Checks that with the user-space data plane a network either gets addresses of this machine or is
+ * rejected.
+ */
 @Timeout(120)
 class OwnSubnetsTest {
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
 
-/** What one engine does without any swarm works through the socket of a node as well. */
+/**
+ * Checks that standalone containers work through a node's socket as they do on a plain Docker
+ * Engine.
+ */
 @Tag("integration")
 @Timeout(180)
 class PlainContainersTest {
@@ -32,7 +35,8 @@ class PlainContainersTest {
       "for i in $(seq 300); do %s && exit; sleep 0.1; done; exit 1";
 
   /**
-   * Testcontainers keeps to the first address that it has heard of, for as long as its JVM lives.
+   * The socket path for the whole JVM, because Testcontainers caches the first engine address that
+   * it sees.
    */
   private static final Path OF_THIS_JVM =
       Path.of(
@@ -75,7 +79,7 @@ class PlainContainersTest {
     docker("run -d --name " + name + " -p " + port + ":3000 " + options + " " + image).ok();
   }
 
-  /** What a page of a published port says, once it says so. */
+  /** Fetches a page from a published port, and retries until the request succeeds. */
   private static String page(int port, String path) {
     String curl = "curl -sS -f -m 5 http://" + HOSTS.host(0).address() + ":" + port + path;
     return DockerHosts.run(List.of("sh", "-c", ANSWERS.formatted(curl)));
@@ -121,7 +125,7 @@ class PlainContainersTest {
     docker("rm -f lasting").ok();
   }
 
-  /** Programs that talk to engines through Testcontainers have a node's socket in their place. */
+  /** Testcontainers can use a node's socket in place of the engine's socket. */
   @Test
   void testcontainersHasItsHelperContainersThroughTheSocket() throws Exception {
     System.setProperty("DOCKER_HOST", "unix://" + OF_THIS_JVM);

@@ -66,13 +66,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Plants secrets wherever a user can put text, runs a swarm, and searches all that comes out. */
+/**
+ * Plants secrets in every field that accepts free text, runs a swarm, and searches all its output
+ * for them.
+ */
 @Tag("slow")
 @Timeout(300)
 class PlantedSecretsTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  /** Names that are meant to be seen, and fields whose text has a fixed syntax. */
+  /** The fields that get no secret, because they are meant to be visible or have a fixed syntax. */
   private static final Set<String> PUBLIC =
       Set.of(
           "ServiceSpec.name",
@@ -103,7 +106,7 @@ class PlantedSecretsTest {
           "SecretSpec.name",
           "ConfigSpec.name");
 
-  /** What the error of a task may quote for those who can read its spec. */
+  /** The fields that a task's error may quote to callers who can read the task's spec. */
   private static final Set<String> PATHS =
       Set.of(
           "ContainerSpec.command",
@@ -123,10 +126,10 @@ class PlantedSecretsTest {
   private final String ownWords = markers.next(OWN_WORDS);
   private final String checkOutput = markers.next("output of a check");
 
-  /** The secrets in each spec, by the first argument of its tasks. */
+  /** The secrets in each spec, keyed by the first argument of the spec's tasks. */
   private final Map<String, String> given = new ConcurrentHashMap<>();
 
-  /** All that came out, by where. */
+  /** The collected output, keyed by its source, such as "log" or "events". */
   private final Map<String, StringBuffer> output = new ConcurrentHashMap<>();
 
   private final Logger log = (Logger) LoggerFactory.getLogger("io.swarm4j");
@@ -154,7 +157,7 @@ class PlantedSecretsTest {
     log.setLevel(usualLevel);
   }
 
-  @SuppressWarnings("JdkObsolete") // several threads append
+  @SuppressWarnings("JdkObsolete") // StringBuffer is needed because several threads append.
   private void saw(String where, Object what) {
     output.computeIfAbsent(where, first -> new StringBuffer()).append(what).append('\n');
   }
@@ -227,7 +230,8 @@ class PlantedSecretsTest {
     leaks.get("explanations").remove(OWN_WORDS);
     assertThat(leaks.get("explanations").remove("output of a check")).isTrue();
     for (String withVolumes : List.of("history", "events")) {
-      leaks.get(withVolumes).remove("Mount.source"); // the name of a volume
+      // This field is the name of a volume, which may be shown.
+      leaks.get(withVolumes).remove("Mount.source");
     }
     assertThat(leaks)
         .containsOnlyKeys(
@@ -250,7 +254,7 @@ class PlantedSecretsTest {
             "a variable has no value");
   }
 
-  /** Has each kind of record that a spec can have text in. */
+  /** Returns a spec that contains every record type with a text field. */
   private static ServiceSpec template(String name) {
     ContainerSpec container =
         ContainerSpec.of("app")
@@ -305,7 +309,10 @@ class PlantedSecretsTest {
     return spec;
   }
 
-  /** Its tasks fail with all that they and their runtime were given. */
+  /**
+   * Starts a node whose tasks fail with errors that quote everything that they and their runtime
+   * received.
+   */
   private SwarmNode start(List<ServiceSpec> specs) {
     JvmImages images =
         JvmImages.builder()
@@ -418,7 +425,7 @@ class PlantedSecretsTest {
     assertThat(swarm.await(condition, LIMIT)).as(() -> swarm.view().tasks().toString()).isTrue();
   }
 
-  /** Asks all that can be asked now. */
+  /** Queries everything that the swarm currently exposes, and collects the output. */
   private void check(SwarmNode node) throws IOException {
     Swarm swarm = node.swarm();
     View view = swarm.view();
@@ -473,7 +480,7 @@ class PlantedSecretsTest {
     }
   }
 
-  /** The places whose secrets a state of the past has in its services. */
+  /** Returns the places whose markers occur in the stored history. */
   private Set<String> storedHistory(View view) {
     StringBuilder stored = new StringBuilder();
     StoredHistory.parts(view).forEach(part -> stored.append(new String(part, UTF_8)));

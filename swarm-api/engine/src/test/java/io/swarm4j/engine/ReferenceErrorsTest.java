@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Refusals have the status and the words that were recorded from the reference. */
+/** Checks that error responses have the status and message that were recorded from Docker. */
 class ReferenceErrorsTest {
   private static final String INVALID = "rpc error: code = InvalidArgument desc = ";
 
@@ -56,7 +56,8 @@ class ReferenceErrorsTest {
         "rpc error: code = AlreadyExists desc = name conflicts with an existing object: service"
             + " taken already exists");
     refused(create("_bad", "", ""), 400, INVALID + "name must be valid as a DNS name component");
-    assertThat(create("", "", "").status()).isEqualTo(201); // it gets one
+    // A service without a name gets a generated name.
+    assertThat(create("", "", "").status()).isEqualTo(201);
     refused(create("a".repeat(64), "", ""), 400, INVALID + "name must be 63 characters or fewer");
   }
 

@@ -10,7 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Requests of a plain HTTP client to an endpoint on TCP. */
+/** A plain HTTP client for an Engine API endpoint on TCP. */
 final class Requests {
   private final String base;
   private final HttpClient client =
@@ -19,12 +19,12 @@ final class Requests {
           .connectTimeout(Duration.ofSeconds(30))
           .build();
 
-  /** To a host in the form of {@code DOCKER_HOST}. */
+  /** Creates a client for an address in the format of {@code DOCKER_HOST}. */
   Requests(String host) {
     base = host.replaceFirst("^tcp:", "http:");
   }
 
-  /** An answer: its status and its body. */
+  /** A response, with its status and its parsed JSON body. */
   record Answer(int status, JsonNode json, HttpResponse<byte[]> raw) {
     String message() {
       return json.path("message").asText();

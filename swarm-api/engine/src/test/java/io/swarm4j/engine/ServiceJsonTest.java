@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What goes into a service comes out again. */
+/** Checks that the fields of a service survive a round trip through the Engine API. */
 class ServiceJsonTest {
   private ApiFixture fixture;
 
@@ -30,7 +30,7 @@ class ServiceJsonTest {
     fixture.close();
   }
 
-  /** All fields of the API that services have here, each with a value that says something. */
+  /** A service spec in which every supported field has a non-default value. */
   static final String EVERYTHING =
       """
       {"Name":"all","Labels":{"l":"1"},
@@ -151,7 +151,10 @@ class ServiceJsonTest {
     assertUnchanged(before);
   }
 
-  /** But for a note that the spec was sent again. */
+  /**
+   * Asserts that the service is unchanged, apart from its metadata and the flag that the same spec
+   * was sent again.
+   */
   private void assertUnchanged(Service before) {
     Service now = fixture.swarm.services().get(before.name());
     assertThat(now.withRepeated(false).withMeta(before.meta())).isEqualTo(before);

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node's engine that is slow, refuses, or says nothing does not harm what the swarm answers. */
+/**
+ * Checks that a node's Docker Engine does not disturb the swarm's responses by being slow, failing
+ * or not responding.
+ */
 @Timeout(120)
 class SilentEngineTest {
   private static final InetSocketAddress ANY =
@@ -44,7 +47,7 @@ class SilentEngineTest {
   private HttpServer engine;
   private ApiFixture fixture;
 
-  /** An engine of our own making, and a node that has it. */
+  /** Starts a fake engine with the given handler, and a node that uses it. */
   private void start(Function<Request, CompletionStage<Response>> answers) {
     startEngine(answers);
     EngineAddress address = address();
@@ -104,7 +107,7 @@ class SilentEngineTest {
     }
   }
 
-  /** The next line of an answer's content; its head and the sizes of chunks are passed over. */
+  /** Reads the next JSON line of a response, skipping the headers and the chunk sizes. */
   private static String next(BufferedReader reader) throws IOException {
     String line = reader.readLine();
     while (line != null && !line.contains("\"")) {
@@ -160,7 +163,7 @@ class SilentEngineTest {
     start(request -> CompletableFuture.completedFuture(version()));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (fixture.get("/v1.44/_ping").status() == 200 && System.nanoTime() < end) {
-      Thread.onSpinWait(); // the engine may be slow to tell its version
+      Thread.onSpinWait(); // Poll until the node has learned the engine's version.
     }
 
     var refused = fixture.get("/v1.44/_ping");
@@ -168,7 +171,8 @@ class SilentEngineTest {
     assertThat(refused.json().path("message").asText())
         .isEqualTo("client version 1.44 is too new. Maximum supported API version is 1.41");
     assertThat(fixture.get("/v1.41/_ping").status()).isEqualTo(200);
-    assertThat(fixture.get("/v1.44/nodes").status()).isEqualTo(200); // which is the swarm's alone
+    // The swarm serves this route without the engine.
+    assertThat(fixture.get("/v1.44/nodes").status()).isEqualTo(200);
   }
 
   @Test
@@ -180,7 +184,7 @@ class SilentEngineTest {
                     ? version()
                     : Response.of(200, "text/plain", request.target().getBytes(UTF_8))));
     String asked = "";
-    while (!asked.startsWith("/v1.41/")) { // once it has told its own
+    while (!asked.startsWith("/v1.41/")) { // Poll until the node has learned the engine's version.
       asked = new String(fixture.get("/v1.44/images/x/json?a=b").raw().body(), UTF_8);
     }
     assertThat(asked).isEqualTo("/v1.41/images/x/json?a=b");
@@ -199,7 +203,8 @@ class SilentEngineTest {
                         .getBytes(UTF_8))));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     String asked = "";
-    while (!asked.startsWith("/v1.44/") && System.nanoTime() < end) { // once it has told its own
+    // Poll until the node has learned the engine's version.
+    while (!asked.startsWith("/v1.44/") && System.nanoTime() < end) {
       asked = new String(fixture.get("/v1.24/images/json").raw().body(), UTF_8);
     }
     assertThat(asked).isEqualTo("/v1.44/images/json");
@@ -249,7 +254,7 @@ class SilentEngineTest {
             .filter(thread -> thread.getName().startsWith(name))
             .toList();
     for (Thread thread : own) {
-      thread.join(30_000); // it was told to end, which may take it a moment
+      thread.join(30_000); // The thread has been told to stop, but may need a moment.
     }
     assertThat(own).noneMatch(Thread::isAlive);
   }

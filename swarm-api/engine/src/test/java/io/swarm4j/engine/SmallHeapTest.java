@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managers with the smallest heap of the manual, which end at their first OutOfMemoryError. */
+/**
+ * Tests managers with the smallest heap that the manual recommends. Their JVMs exit at the first
+ * {@code OutOfMemoryError}.
+ */
 @Tag("slow")
 @Timeout(value = 400, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SmallHeapTest {
@@ -75,7 +78,7 @@ class SmallHeapTest {
 
   @Test
   void theOperatorIsRefusedTooAndCanMakeRoom() throws IOException {
-    collector = "-XX:+UseG1GC"; // which lets the state take the whole heap
+    collector = "-XX:+UseG1GC"; // With G1, the state can fill the whole heap.
     Manager manager = new Manager(root.toString());
 
     for (String kind : List.of("operator specs", "operator configs")) {
@@ -134,7 +137,10 @@ class SmallHeapTest {
     assertThat(manager.ask("remove")).isEqualTo("removed");
   }
 
-  /** 503 for a manager that is full, and for one that hung up during the upload. */
+  /**
+   * Returns the status of a response, or 503 if the manager was full or closed the connection
+   * during the upload.
+   */
   private static int status(HttpResponse<String> answer) {
     return answer == null || answer.body().contains(FULL) ? 503 : answer.statusCode();
   }
@@ -232,7 +238,7 @@ class SmallHeapTest {
           .header("Content-Type", "application/json");
     }
 
-    /** Asks, and takes only the first byte of the answer. */
+    /** Sends a request, and stops reading after the first byte of the response. */
     void stall(String scope, String path) throws IOException {
       Socket socket = new Socket(uri.getHost(), uri.getPort());
       stalled.add(socket);

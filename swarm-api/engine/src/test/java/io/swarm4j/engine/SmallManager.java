@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A manager for a JVM of its own. It takes a command from each line of its input, and answers with
- * a line that begins with {@code >}. The token of a scope is its name.
+ * A program that runs a manager in its own JVM. It reads one command per input line, and answers
+ * each with a line that starts with {@code >}. The API token of a scope is the scope's name.
  */
 final class SmallManager {
   static final int TENANTS = 6;
@@ -39,7 +39,10 @@ final class SmallManager {
 
   private SmallManager() {}
 
-  /** Arguments: a directory, or {@code memory}; then the token and address of a swarm to join. */
+  /**
+   * Runs the manager. The first argument is a data directory or {@code memory}. It can be followed
+   * by the join token and the address of a swarm.
+   */
   public static void main(String[] args) throws IOException {
     JvmImages images =
         JvmImages.builder()
@@ -109,7 +112,8 @@ final class SmallManager {
       default -> {
         if (command.startsWith("operator ")) {
           String outcome;
-          do { // the heap is measured again some seconds after a refusal
+          // Retry, because after a rejection the heap is measured again only some seconds later.
+          do {
             outcome = fill(List.of(swarm), command.substring("operator ".length()));
           } while (outcome.startsWith("0 rounds") && !swarm.await(view -> false, RETRY));
           return outcome;
@@ -119,7 +123,10 @@ final class SmallManager {
     }
   }
 
-  /** Returns the refusal after a whole round in which nothing was stored. */
+  /**
+   * Stores objects of one kind until every tenant is rejected in the same round. Returns the number
+   * of rounds and the last rejection.
+   */
   private static String fill(List<Swarm> tenants, String kind) {
     for (int round = 0; ; round++) {
       int refused = 0;

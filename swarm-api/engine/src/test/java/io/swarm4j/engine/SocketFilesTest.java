@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The API's socket takes the place of a dead socket, and of nothing else. */
+/** Checks that the API replaces a stale socket file, but never any other file. */
 class SocketFilesTest {
   private static Swarm swarm;
   @TempDir Path folder;

@@ -53,8 +53,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Stack files in the shapes in which people publish them: {@code docker stack deploy} makes the
- * same services of them as our own reader, apart from the differences that the documentation lists.
+ * Deploys realistic stack files with {@code docker stack deploy} and with Swarm4J's own reader.
+ * Both must create the same services, apart from the documented differences.
  */
 @Timeout(180)
 @Tag("integration")
@@ -149,7 +149,10 @@ class StacksBothWaysTest {
     }
   }
 
-  /** The spec without what the docker CLI leaves out or only writes in another way. */
+  /**
+   * Normalizes a spec by removing the values that the docker CLI omits or only represents
+   * differently.
+   */
   private static ServiceSpec comparable(ServiceSpec spec) {
     TaskSpec task = spec.task();
     List<PortSpec> ports =

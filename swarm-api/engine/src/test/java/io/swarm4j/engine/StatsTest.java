@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The statistics of a task on another node. */
+/** Tests the container statistics of a task that runs on another node. */
 @Timeout(120)
 class StatsTest {
   private final ApiFixture fixture = new ApiFixture();
@@ -47,7 +47,7 @@ class StatsTest {
       Iterator<JsonNode> samples =
           new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
               .lines()
-              .takeWhile(line -> !line.equals("0")) // the last chunk
+              .takeWhile(line -> !line.equals("0")) // "0" marks the last chunk.
               .filter(line -> line.startsWith("{"))
               .<JsonNode>map(line -> Json.object(line.getBytes(UTF_8)))
               .iterator();

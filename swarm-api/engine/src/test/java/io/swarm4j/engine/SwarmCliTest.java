@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The stock docker CLI brings nodes into swarms, out of them, locks and unlocks them. */
+/** Tests joining, leaving, locking and unlocking a swarm with the stock docker CLI. */
 @Timeout(240)
 @Tag("integration")
 class SwarmCliTest {
@@ -51,7 +51,10 @@ class SwarmCliTest {
     return resource;
   }
 
-  /** A machine: a node that is in no swarm unless its directory says so, and its endpoint. */
+  /**
+   * A node with an Engine API endpoint. The node belongs to a swarm only if its data directory says
+   * so.
+   */
   private final class Machine {
     private final String name;
     private final String socket;
@@ -95,7 +98,7 @@ class SwarmCliTest {
       return docker("info", "--format", "{{.Swarm." + field + "}}").ok();
     }
 
-    /** Joins with the command that another machine prints. */
+    /** Joins a swarm with the command that the manager's {@code join-token} prints. */
     DockerCli.Said joinBy(Machine manager, String role) {
       String command =
           manager.docker("swarm", "join-token", role).lines().stream()
@@ -140,7 +143,8 @@ class SwarmCliTest {
 
     String rotated = manager.docker("swarm", "join-token", "--rotate", "-q", "worker").ok();
     assertThat(rotated).isNotEqualTo(token);
-    manager.awaitNode("w1", "READY"); // whoever has joined is not concerned
+    // Rotating the token does not affect nodes that have already joined.
+    manager.awaitNode("w1", "READY");
     Machine late = new Machine("w2");
     assertThat(late.docker("swarm", "join", "--token", token, manager.node.address()).err())
         .contains("A valid join token is necessary");
@@ -247,7 +251,10 @@ class SwarmCliTest {
     return key.substring(0, 20) + (last == 'A' ? 'B' : 'A') + key.substring(21);
   }
 
-  /** The disk follows the state, a little later. */
+  /**
+   * Waits until the key files on disk reflect the lock setting. They are updated shortly after the
+   * state.
+   */
   private void awaitFiles(Machine manager, boolean locked) {
     Path clear = folder.resolve("m1/raft/data-keys.key");
     for (int i = 0; i < 600 && clear.toFile().exists() == locked; i++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said when a node begins or joins a swarm. */
+/** Tests the API's responses when a node creates or joins a swarm. */
 @Timeout(120)
 @Tag("slow")
 class SwarmEntryTest {
@@ -104,7 +104,10 @@ class SwarmEntryTest {
             });
   }
 
-  /** Every field of what {@code swarm init} may send: stored, or refused by name. */
+  /**
+   * Each field that {@code swarm init} can send must be stored, or rejected with an error that
+   * names it.
+   */
   @Test
   void everyFieldOfInitIsStoredOrRefusedByName() throws Exception {
     SwarmNode node = node("m1");
@@ -208,7 +211,7 @@ class SwarmEntryTest {
     assertThat(requests.get("/nodes/" + id).json().at("/Status/State").asText()).isEqualTo("ready");
     requests.post("/configs/create", "{\"Name\":\"c1\",\"Data\":\"YQ==\"}");
     String told = "";
-    while (!told.contains("c1")) { // the watch runs behind the store
+    while (!told.contains("c1")) { // Poll, because events lag behind the store.
       var now = node.time().now();
       String time = now.getEpochSecond() + "." + String.format(Locale.ROOT, "%09d", now.getNano());
       told = new String(requests.get("/events?since=1&until=" + time).raw().body(), UTF_8);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A manager shows the volumes of the whole swarm. */
+/** Checks that a manager lists the volumes of the whole swarm. */
 @Timeout(120)
 class SwarmVolumesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two tenants work with the stock CLI: one with a certificate, one with a token. */
+/**
+ * Tests two tenants that use the stock docker CLI, one with a client certificate and one with a
+ * token.
+ */
 @Timeout(300)
 @Tag("integration")
 class TenantCliTest {
@@ -65,7 +68,8 @@ class TenantCliTest {
   }
 
   private Tenant withCertificate(Path program) throws IOException {
-    Path files = Files.createDirectory(folder.resolve("ann")); // the CLI looks beside its settings
+    // The CLI looks for certificates in its configuration directory.
+    Path files = Files.createDirectory(folder.resolve("ann"));
     ClientCertificates.of(fixture.swarm)
         .issue(new Caller("ann", "acme", ScopeRole.ADMINISTER), Duration.ofDays(1))
         .writeTo(files);

@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
-/** A small swarm with the scopes {@code acme} and {@code bolt}, and an API that takes tokens. */
+/**
+ * A small swarm with the scopes {@code acme} and {@code bolt}, and an Engine API that authenticates
+ * callers by token.
+ */
 final class TenantFixture implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(60);
   static final InetSocketAddress ANY_PORT =
@@ -66,7 +69,7 @@ final class TenantFixture implements AutoCloseable {
     requests = new Requests(api.hosts().get(0));
   }
 
-  /** A valid token. */
+  /** Registers a caller and returns its token. */
   String token(String name, String scope, ScopeRole role) {
     String token = name + "." + scope + "." + role;
     tokens.put(token, new Caller(name, scope, role));

@@ -38,13 +38,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A tenant calls every route with the names, ids and id prefixes of another tenant and of the
- * default scope. It is answered as if they did not exist, and nothing of theirs changes.
+ * Calls every route as one tenant, passing the names, ids and id prefixes of objects in another
+ * tenant's scope and in the default scope. The responses must be the same as for objects that do
+ * not exist, and the foreign objects must not change.
  */
 @Timeout(300)
 @Tag("slow")
 class TenantWalkTest {
-  /** The decision for each route, and the query and body that the walk sends to it. */
+  /**
+   * The permission that each route requires, with the query and body that this test sends to it.
+   */
   private static final String DECISIONS =
       """
       READ       GET /_ping
@@ -140,7 +143,10 @@ class TenantWalkTest {
       OPERATOR   POST /swarm4j/certificates/revoke?scope=bolt&name=x
       """;
 
-  /** In the names and values of everything that the others have. */
+  /**
+   * A word that occurs in the names and values of all foreign objects, so that leaks can be
+   * detected.
+   */
   private static final String MARK = "foreign";
 
   private static final String NOTHING = "nothing-at-all";
@@ -192,7 +198,8 @@ class TenantWalkTest {
     engine.start();
     fixture = new TenantFixture(builder -> builder.engine(engineAddress()));
     String listener = fixture.token("ann", "acme", ScopeRole.READ);
-    assertThat(fixture.get(listener, "/_ping").status()).isEqualTo(200); // its events begin here
+    // The scope's events are recorded from this request on.
+    assertThat(fixture.get(listener, "/_ping").status()).isEqualTo(200);
     TenantFixture.run(fixture.acme, ServiceSpec.of("web", "app").withEnv("OWNER", "acme"));
     populate("bolt");
     populate("");
@@ -239,7 +246,7 @@ class TenantWalkTest {
         List.of(name, name + ".1", name + ".1." + task.id(), name + "@m1", "app:" + MARK));
   }
 
-  /** Names, ids, and prefixes of ids. */
+  /** Returns the names, ids and id prefixes of the foreign objects. */
   private static List<String> references() {
     return Stream.of(references.stream(), ids.stream(), ids.stream().map(id -> id.substring(0, 12)))
         .flatMap(some -> some)
@@ -271,7 +278,8 @@ class TenantWalkTest {
     assertThat(othersState()).containsExactlyInAnyOrderElementsOf(before);
     assertThat(fixture.swarm.audit().events()).noneMatch(event -> event.actor().equals("ann"));
     assertThat(askedOfEngine)
-        .allMatch(path -> path.matches("/_ping|/version")); // by the API itself
+        // The API sends these requests on its own behalf.
+        .allMatch(path -> path.matches("/_ping|/version"));
   }
 
   @AfterAll
@@ -322,7 +330,7 @@ class TenantWalkTest {
     }
   }
 
-  /** Or the walk would prove nothing. */
+  /** If the references were invalid even for their owner, the other tests would prove nothing. */
   @Test
   void theirOwnerFindsThemByTheSameReferences() {
     String owner = fixture.token("owner", "bolt", ScopeRole.ADMINISTER);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Over TCP a client needs a certificate of the right authority, and no TLS means no answer. */
+/** Checks that a client on TCP needs TLS and a certificate from the right authority. */
 @Timeout(120)
 @Tag("integration")
 class TlsCliTest {
@@ -138,7 +138,7 @@ class TlsCliTest {
     return store;
   }
 
-  /** The server's certificate is for 127.0.0.1 alone. */
+  /** The server's certificate is valid only for 127.0.0.1. */
   @Test
   void anEngineMustBeTheOneThatItsCertificateNames() throws Exception {
     Path files = files("client");
@@ -148,7 +148,9 @@ class TlsCliTest {
         .hasStackTraceContaining("localhost");
   }
 
-  /** The files of a client in a folder of their own, under the names that clients look for. */
+  /**
+   * Copies a client's TLS files into a new directory, under the names that Docker clients expect.
+   */
   private static Path files(String client) throws Exception {
     Path files = Files.createTempDirectory(folder, client);
     Files.copy(pem("ca"), files.resolve("ca.pem"));
@@ -161,7 +163,7 @@ class TlsCliTest {
     return ask(monitor.address(), "m1.example.org", client, "GET /metrics", "");
   }
 
-  /** What a client with a certificate is told. */
+  /** Sends a request with a client's certificate, and returns the response. */
   private static String ask(
       InetSocketAddress address, String host, String client, String what, String json)
       throws Exception {
@@ -247,7 +249,8 @@ class TlsCliTest {
             .start()) {
       assertThat(ask(address(both), "127.0.0.1", "client", "GET /swarm", ""))
           .startsWith("HTTP/1.1 200");
-      // A client does not show a certificate that the server has not asked for.
+      // A client does not present a certificate from an authority that the server has not asked
+      // for.
       assertThat(ask(address(both), "127.0.0.1", "stranger", "GET /swarm", ""))
           .contains("401", "needs a token");
     }

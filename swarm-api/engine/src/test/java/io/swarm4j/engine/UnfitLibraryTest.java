@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The application may bring libraries older than the Engine API can do with, or leave them out. */
+/**
+ * Tests the errors that an application gets if a library that the Engine API needs is too old or
+ * missing.
+ */
 @Tag("slow")
 class UnfitLibraryTest {
 
@@ -38,7 +41,7 @@ class UnfitLibraryTest {
     }
   }
 
-  /** What the application does, with classes of its own. */
+  /** The application under test, which is loaded by its own class loader. */
   public static final class Program implements Callable<String> {
     @Override
     public String call() throws IOException {
@@ -52,7 +55,7 @@ class UnfitLibraryTest {
     }
   }
 
-  /** The class path of this test without the classes whose names begin in some way. */
+  /** A class loader for the test class path that hides all classes with a given name prefix. */
   private static final class Application extends URLClassLoader {
     private final String missing;
 

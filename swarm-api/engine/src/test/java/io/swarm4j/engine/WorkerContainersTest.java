@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A worker without a container engine answers for its own tasks. */
+/**
+ * Checks that a worker without a container engine serves the container routes for its own tasks.
+ */
 @Timeout(120)
 @Tag("slow")
 class WorkerContainersTest {
@@ -81,7 +83,7 @@ class WorkerContainersTest {
     return node;
   }
 
-  /** Waits until the worker itself knows of a task that runs. */
+  /** Waits until the worker's local state has a running task. */
   private void awaitRunning() {
     assertThat(
             worker
@@ -173,7 +175,7 @@ class WorkerContainersTest {
     manager.swarm().nodes().update("w1", spec -> spec.withRole(NodeRole.MANAGER));
 
     boolean knows = false;
-    while (!knows) { // the time limit of the test ends it
+    while (!knows) { // The test's timeout bounds this loop.
       knows = requests.get("/services").status() == 200;
     }
     assertThat(requests.get("/services").json()).hasSize(1);

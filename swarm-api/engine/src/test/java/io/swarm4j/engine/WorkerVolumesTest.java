@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The volumes that a worker keeps for its processes. */
+/** Tests the volume routes of a worker whose tasks are processes. */
 @Timeout(120)
 @DisabledOnOs(OS.WINDOWS)
 class WorkerVolumesTest {

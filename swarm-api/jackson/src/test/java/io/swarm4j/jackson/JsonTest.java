@@ -39,10 +39,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a swarm tells and takes goes through JSON and back. */
+/** Checks that the values that a swarm accepts and returns survive a round trip through JSON. */
 class JsonTest {
 
-  /** What both versions of Jackson can do. */
+  /** A common interface for the mappers of Jackson 2 and 3. */
   interface Mapper {
     String write(Object value) throws Exception;
 
@@ -83,7 +83,7 @@ class JsonTest {
     return Stream.of(arguments("Jackson 2", JACKSON_2), arguments("Jackson 3", JACKSON_3));
   }
 
-  /** As in a web API: a type of the application that has ours in it. */
+  /** An application's own type that contains Swarm4J types, as in a web API. */
   record Overview(List<ServiceSpec> specs, Map<NodeId, Convergence> outcomes) {}
 
   @ParameterizedTest(name = "{0}")

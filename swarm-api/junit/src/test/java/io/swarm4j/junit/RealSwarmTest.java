@@ -30,7 +30,10 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** The static classes in here are run by the tests only. */
+/**
+ * Tests {@link SwarmTest} with swarms that really run their tasks. The nested static classes are
+ * fixtures that only these tests run.
+ */
 @Timeout(120)
 class RealSwarmTest {
   @TempDir Path reports;

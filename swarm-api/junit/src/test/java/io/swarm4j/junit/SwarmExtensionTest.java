@@ -101,7 +101,10 @@ class SwarmExtensionTest {
     return failures;
   }
 
-  /** Run by the tests above only; surefire takes classes that are named as tests. */
+  /**
+   * A fixture that only the tests above run. Surefire ignores it, because it is not named like a
+   * test.
+   */
   static final class Failing {
     @SwarmTest(seeds = 2)
     void fails(SimulatedSwarm sim) {

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that are closed gracefully. Heartbeats are so rare here that they decide nothing. */
+/**
+ * Tests the graceful shutdown of nodes. The heartbeat period is so long that no heartbeat timeout
+ * affects the outcome.
+ */
 @Timeout(240)
 @Tag("slow")
 class ClosedNodeTest {
@@ -71,7 +74,7 @@ class ClosedNodeTest {
     return node;
   }
 
-  /** Runs a fenced singleton on one node, and leaves all nodes active. */
+  /** Runs a fenced singleton on the given node, and then makes all nodes active again. */
   private static void runOn(Swarm swarm, String home) {
     swarm.nodes().list().stream()
         .filter(node -> !node.hostname().equals(home))

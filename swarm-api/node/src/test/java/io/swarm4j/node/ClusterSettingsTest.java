@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A configuration that cannot work is refused before anything is written. */
+/** Checks that an invalid cluster configuration is rejected before anything is written to disk. */
 class ClusterSettingsTest {
   @TempDir Path directory;
 

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members with one configuration, over real connections; the simulator has the races. */
+/**
+ * Tests the formation of a cluster from identically configured members over real connections. Races
+ * are covered by the simulator.
+ */
 @Tag("slow")
 @Timeout(300)
 class ClusterTest {

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each file of a data directory is cut short or gets a flipped bit, after a clean stop: the next
- * start has all that was written, or is refused with the name of the file.
+ * Truncates each file of a data directory, or flips a bit in it, after a clean shutdown. The next
+ * start must either recover all data, or fail with an error that names the file.
  */
 @Tag("slow")
 @Timeout(300)
@@ -63,7 +63,10 @@ class DamagedFilesTest {
     return swarm.records("order", Records.Codec.TEXT).list().size();
   }
 
-  /** Zeros at the end of a segment are room for later records. */
+  /**
+   * Returns damaged variants of a file. Trailing zeros are not damaged, because they are only
+   * preallocated space in a log segment.
+   */
   private static Map<String, byte[]> damages(byte[] whole) {
     int used = whole.length;
     while (used > 1 && whole[used - 1] == 0) {
@@ -85,7 +88,7 @@ class DamagedFilesTest {
   @EnumSource
   void nothingIsLostWithoutARefusalThatNamesTheFile(Kind kind) throws IOException {
     Path original = root.resolve("original");
-    // Two lives: a node has a snapshot after the first, and entries behind it after the second.
+    // After the first run a node has a snapshot, and the second run appends log entries to it.
     open(kind, original, swarm -> write(swarm, 0, RECORDS - 2, 1000));
     open(kind, original, swarm -> write(swarm, RECORDS - 2, RECORDS, 1));
 

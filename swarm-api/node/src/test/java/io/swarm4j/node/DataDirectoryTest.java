@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** No kind of data directory is taken for new if it has state; files of others are no obstacle. */
+/**
+ * Checks that a data directory with state is never mistaken for a new one, and that unrelated files
+ * in it are tolerated.
+ */
 @Tag("slow")
 @Timeout(120)
 class DataDirectoryTest {

@@ -20,10 +20,13 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members behind a name, which a hosts file of their own JVM resolves to addresses of loopback. */
+/**
+ * Tests members that find each other through DNS. They run in a separate JVM, whose hosts file maps
+ * the name to loopback addresses.
+ */
 @Tag("slow")
 @Timeout(400)
-@EnabledOnOs(OS.LINUX) // others have only 127.0.0.1
+@EnabledOnOs(OS.LINUX) // Other systems have only the loopback address 127.0.0.1.
 class DnsClusterTest {
 
   @Test
@@ -59,7 +62,8 @@ class DnsClusterTest {
       up.get(0).swarm().records("note", Records.Codec.TEXT).put("first", "kept");
       String id = up.get(0).swarm().knownView().cluster().id().toString();
 
-      for (int copy = 4; copy <= 6; copy++) { // an old copy is stopped when the new one is ready
+      // Each old instance is stopped once its replacement is ready.
+      for (int copy = 4; copy <= 6; copy++) {
         resolveTo(copy - 3, copy);
         SwarmNode surge = nodes.own(builder(copy).clusterId(id).start());
         TestCluster.await(() -> surge.troubles().isEmpty(), surge::troubles);

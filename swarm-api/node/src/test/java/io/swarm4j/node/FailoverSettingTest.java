@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with a failover time. It is so long here that no timeout decides anything. */
+/**
+ * Tests nodes that have a failover time. The time is so long that no timeout affects the outcome.
+ */
 @Timeout(240)
 @Tag("slow")
 class FailoverSettingTest {

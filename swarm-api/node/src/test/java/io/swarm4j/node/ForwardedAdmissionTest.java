@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ForwardedAdmissionTest {
   @TempDir Path root;
 
-  /** Marks services with the manager's name, and refuses the one that is named after it. */
+  /**
+   * Returns an admission hook that marks services with the manager's name, and rejects the service
+   * {@code not-<manager>}.
+   */
   private static Admission linkOf(String manager) {
     return request -> {
       if (request.name().equals("not-" + manager)) {

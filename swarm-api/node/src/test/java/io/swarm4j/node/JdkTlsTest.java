@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whether BoringSSL loads is decided once in a JVM, so the members get one of their own. */
+/**
+ * Tests the fallback to the JDK's TLS. The members run in a separate JVM, because each JVM decides
+ * only once whether BoringSSL loads.
+ */
 @Tag("slow")
 @Timeout(180)
 class JdkTlsTest {

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What does not fit an entry of the log is refused, at leader and follower, and harms no other. */
+/**
+ * Checks that leader and follower both reject a request that exceeds a log entry, without affecting
+ * other requests.
+ */
 @Tag("slow")
 @Timeout(240)
 class LargeRequestsTest {
@@ -57,7 +60,7 @@ class LargeRequestsTest {
       }
 
       Swarm swarm = members.get(0).swarm();
-      IntStream.range(0, 3) // together they exceed an entry
+      IntStream.range(0, 3) // Together these requests exceed one log entry.
           .mapToObj(i -> TestNodes.idle("large" + i, 0).withLabels(labels(3)))
           .map(spec -> swarm.services().createAsync(spec).toCompletableFuture())
           .toList()

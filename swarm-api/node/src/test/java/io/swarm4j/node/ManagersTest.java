@@ -235,7 +235,10 @@ class ManagersTest {
         .update(service, spec -> spec.withLabels(Map.of("count", Integer.toString(count))));
   }
 
-  /** Whether a service could be created, and not because there is one already. */
+  /**
+   * Tries to create a service. Completes with false if the service already exists, and fails on any
+   * other error.
+   */
   private static CompletableFuture<Boolean> takes(SwarmNode manager, String name) {
     return manager
         .swarm()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that are started again at other addresses. */
+/** Tests members that restart at different addresses. */
 @Tag("slow")
 @Timeout(180)
 @EnabledOnOs(OS.LINUX)

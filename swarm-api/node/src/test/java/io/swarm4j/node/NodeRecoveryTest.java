@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators do when a majority of the managers is lost, or all of them. */
+/**
+ * Tests the recovery procedures after a majority of the managers, or all of them, have been lost.
+ */
 @Timeout(240)
 @Tag("slow")
 class NodeRecoveryTest {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 
-/** The time of a machine whose clock is wrong. */
+/** Real time with a fixed offset, which simulates a machine whose clock is wrong. */
 public record OffsetTime(Duration offset, RealTime real) implements Time {
 
   @Override

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs members under settings that a JVM reads only once. */
+/** Runs test code in a separate JVM, for settings that a JVM reads only once. */
 final class OwnJvm {
 
   private OwnJvm() {}
 
-  /** The output of a main class, whose argument is the directory. */
+  /** Runs a main class with the directory as its argument, and returns its output. */
   static String run(Class<?> main, Path directory, String... options)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();

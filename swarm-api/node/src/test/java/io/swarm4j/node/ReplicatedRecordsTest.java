@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatedRecordsTest {
   @TempDir Path root;
 
-  /** Takes one of two seats; it writes nothing that another booking writes. */
+  /**
+   * Books one of two seats. Bookings write different records, so they can conflict only through
+   * their reads.
+   */
   private static CompletableFuture<Long> book(Swarm swarm, String name) {
     Records<String> seats = swarm.records("seat", TEXT);
     return swarm
@@ -47,7 +50,7 @@ class ReplicatedRecordsTest {
       Map<String, String> watched = new ConcurrentHashMap<>();
       for (int i = 0; i < 3; i++) {
         members.add(cluster.start(i));
-        Swarm swarm = members.get(i).swarm(); // before the cluster has formed
+        Swarm swarm = members.get(i).swarm(); // The cluster has not formed yet.
         Records<String> seats = swarm.records("seat", TEXT);
         Records<String> tickets = swarm.records("ticket", TEXT);
         swarm.control(seats, (name, tx) -> tx.put(tickets, name, "issued").ownedBy(seats, name));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the data plane of a manager goes by when its process starts again. */
+/** Tests which state a manager's data plane starts from after the process restarts. */
 @Timeout(60)
 @Tag("slow")
 class RestartedDataPlaneTest {
@@ -47,7 +47,7 @@ class RestartedDataPlaneTest {
     }
   }
 
-  /** A data plane that does nothing but keep the first state that it is told. */
+  /** A data plane that only records the first state that it receives. */
   private static final class FirstSight extends IdleDataPlane {
     private final CompletableFuture<View> seen = new CompletableFuture<>();
 

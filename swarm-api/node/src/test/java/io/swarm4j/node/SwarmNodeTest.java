@@ -223,7 +223,7 @@ class SwarmNodeTest {
     manager
         .rotateDataKey()
         .toCompletableFuture()
-        .get(); // a snapshot follows, and closing awaits it
+        .get(); // The rotation triggers a snapshot, and close() waits for it.
     manager.close();
     ListAppender<ILoggingEvent> faults = new ListAppender<>();
     Logger loops = (Logger) LoggerFactory.getLogger("io.swarm4j.time");
@@ -291,7 +291,7 @@ class SwarmNodeTest {
         .isTrue();
   }
 
-  /** The disk follows the state, a little later. */
+  /** Waits until the log on disk is locked, which happens shortly after the state has changed. */
   private static void awaitLocked(SwarmNode manager, Path log) {
     for (int i = 0; i < 600 && !KeyVault.isLocked(log); i++) {
       assertThat(manager.swarm().await(view -> false, Duration.ofMillis(100))).isFalse();
@@ -366,7 +366,8 @@ class SwarmNodeTest {
   void aManagerThatTheOthersDoNotReachFailsToJoinAndLeavesNoTrace() {
     SwarmNode manager = nodes.manager();
     SwarmNode hidden =
-        nodes.own(nodes.builder("hidden").advertise("127.0.0.9").start()); // nobody listens there
+        // Nothing listens at this address.
+        nodes.own(nodes.builder("hidden").advertise("127.0.0.9").start());
 
     assertThatThrownBy(() -> hidden.join(manager.joinToken(NodeRole.MANAGER), manager.address()))
         .isInstanceOf(UnavailableException.class)
@@ -386,7 +387,7 @@ class SwarmNodeTest {
       CompletableFuture<NodeIdentity> joined =
           CompletableFuture.supplyAsync(
               () -> joining.join(token, "127.0.0.1:" + silent.getLocalPort()));
-      silent.accept(); // and never a word
+      silent.accept(); // The server accepts the connection but never responds.
 
       joining.close();
 
@@ -406,7 +407,7 @@ class SwarmNodeTest {
         nodes.own(
             nodes
                 .builder("hidden")
-                .advertise("127.0.0.9") // nobody listens there
+                .advertise("127.0.0.9") // Nothing listens at this address.
                 .runtime(
                     (node, time, loop) -> {
                       admitted.complete(null);

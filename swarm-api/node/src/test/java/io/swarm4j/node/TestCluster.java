@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Members with one configuration, in this JVM, on free ports of loopback. */
+/** A cluster of identically configured members that run in this JVM, on free loopback ports. */
 public final class TestCluster implements AutoCloseable {
   public static final String SECRET = "correct horse battery staple";
 
@@ -34,7 +34,10 @@ public final class TestCluster implements AutoCloseable {
     this.addresses = freeAddresses(size);
   }
 
-  /** Addresses, sorted, whose port and the next are free, and below those that systems give out. */
+  /**
+   * Returns sorted loopback addresses whose port and the next port are both free. The ports are
+   * below the ephemeral range, so the system does not assign them to other sockets.
+   */
   public static List<String> freeAddresses(int count) {
     List<String> found = new ArrayList<>();
     int port = ThreadLocalRandom.current().nextInt(10_000, 19_000);
@@ -59,7 +62,8 @@ public final class TestCluster implements AutoCloseable {
         .builder("m" + member)
         .listen(addresses.get(member))
         .members(addresses)
-        .failover(Duration.ofSeconds(12)) // an election timeout of 1 s, for a busy machine
+        // This gives an election timeout of one second, which tolerates a busy machine.
+        .failover(Duration.ofSeconds(12))
         .secret(SECRET);
   }
 
@@ -71,7 +75,7 @@ public final class TestCluster implements AutoCloseable {
     return nodes.own(builder.start());
   }
 
-  /** Starts all members, and waits until they are one healthy swarm. */
+  /** Starts all members, and waits until they form one healthy swarm. */
   List<SwarmNode> startAll() {
     List<SwarmNode> all = new ArrayList<>();
     for (int member = 0; member < addresses.size(); member++) {
@@ -93,7 +97,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until a swarm has these nodes as its reachable managers, and no other nodes. */
+  /** Waits until the swarm consists of exactly these members, all of them reachable managers. */
   static void awaitWhole(List<SwarmNode> members) {
     for (SwarmNode member : members) {
       await(() -> member.troubles().isEmpty(), member::troubles);
@@ -115,7 +119,7 @@ public final class TestCluster implements AutoCloseable {
         && node.manager().reachable();
   }
 
-  /** Waits until one of a member's troubles has all of {@code parts}. */
+  /** Waits until the member reports a problem whose text contains all of {@code parts}. */
   static void awaitTrouble(SwarmNode member, String... parts) {
     await(
         () ->
@@ -124,7 +128,10 @@ public final class TestCluster implements AutoCloseable {
         member::troubles);
   }
 
-  /** Troubles have no watch, so they are polled. */
+  /**
+   * Polls until the condition holds, and fails with the value of {@code otherwise} after the
+   * timeout. Polling is needed because {@code troubles()} cannot be watched.
+   */
   public static void await(BooleanSupplier condition, Supplier<Object> otherwise) {
     long end = System.nanoTime() + TestNodes.LIMIT.toNanos();
     while (!condition.getAsBoolean()) {

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Nodes of this JVM that talk over real TLS connections on loopback; closed together. */
+/**
+ * Starts nodes in this JVM that communicate over real TLS connections on loopback. Closing this
+ * object closes all its nodes.
+ */
 public final class TestNodes implements AutoCloseable {
   public static final Duration LIMIT = Duration.ofSeconds(60);
   static final ClusterSpec FAST = ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500));
@@ -35,12 +38,12 @@ public final class TestNodes implements AutoCloseable {
     this.root = root;
   }
 
-  /** The builder of a node with a directory of its own. */
+  /** Returns a builder for a node whose data directory is named after the node. */
   public SwarmNodeBuilder builder(String name) {
     return builder(root.resolve(name), name);
   }
 
-  /** The builder of a node that keeps its state in a directory. */
+  /** Returns a builder for a node with the given data directory. */
   static SwarmNodeBuilder builder(Path directory, String name) {
     return SwarmNode.builder(directory)
         .hostname(name)
@@ -49,7 +52,7 @@ public final class TestNodes implements AutoCloseable {
         .images(IMAGES);
   }
 
-  /** A node that is in no swarm yet, unless its directory says otherwise. */
+  /** Starts a node. It belongs to a swarm only if its data directory says so. */
   public SwarmNode start(String name) {
     return own(builder(name).start());
   }
@@ -59,14 +62,14 @@ public final class TestNodes implements AutoCloseable {
     return resource;
   }
 
-  /** A first manager. */
+  /** Starts the first manager of a new swarm. */
   public SwarmNode manager() {
     SwarmNode node = start("m" + count.incrementAndGet());
     node.init();
     return node;
   }
 
-  /** A further manager that has joined by way of {@code first}, and is ready. */
+  /** Starts another manager, joins it through {@code first}, and waits until it is ready. */
   SwarmNode manager(SwarmNode first, String name) {
     SwarmNode node = start(name);
     node.join(first.joinToken(NodeRole.MANAGER), first.address(), NodeRole.MANAGER);
@@ -74,7 +77,7 @@ public final class TestNodes implements AutoCloseable {
     return node;
   }
 
-  /** A worker that has joined by way of {@code manager}, and is ready. */
+  /** Starts a worker, joins it through {@code manager}, and waits until it is ready. */
   public SwarmNode worker(SwarmNode manager, String name) {
     SwarmNode node = start(name);
     node.join(manager.joinToken(NodeRole.WORKER), manager.address());

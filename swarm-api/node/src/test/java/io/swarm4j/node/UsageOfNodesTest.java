@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Usage and connections through a manager that does not lead, over the protocol between nodes. */
+/**
+ * Tests usage queries and task connections that go through a follower, over the real node protocol.
+ */
 @Tag("slow")
 @Timeout(180)
 class UsageOfNodesTest {

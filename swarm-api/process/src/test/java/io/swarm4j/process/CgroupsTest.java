@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** On folders that look like control groups: what is written where. */
+/**
+ * Tests which values are written to which cgroup files, using ordinary directories in place of
+ * control groups.
+ */
 class CgroupsTest {
   private static final ResourceRequirements LIMITS =
       new ResourceRequirements(Resources.of(1.5, 64L << 20), null, 100);
@@ -75,7 +78,7 @@ class CgroupsTest {
     assertThat(unified.resolve("memory.swappiness")).doesNotExist();
   }
 
-  /** A group of the second version with this JVM and other processes in it. */
+  /** Creates a fake cgroup v2 group that contains this JVM and the given other processes. */
   private Path occupied(String name, String others) throws Exception {
     Path own = Files.createDirectories(root.resolve(name));
     Files.writeString(root.resolve("cgroup.controllers"), "cpu memory pids");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes are told which devices of their node they have. */
+/** Checks that a process is told which of its node's devices it has been assigned. */
 @Timeout(60)
 @Tag("slow")
 class DevicesTest {

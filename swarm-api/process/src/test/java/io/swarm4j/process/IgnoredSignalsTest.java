@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tasks can be ended by signals, whatever the JVM was started under. */
+/** Checks that signals stop tasks even if the JVM was started with those signals ignored. */
 @Timeout(60)
 @Tag("slow")
 class IgnoredSignalsTest {
@@ -26,7 +26,7 @@ class IgnoredSignalsTest {
 
   @TempDir Path dir;
 
-  /** A program that ends a task by each of the signals, and tells the exit codes. */
+  /** A program that stops one task with each signal, and prints the exit codes. */
   static final class Ending {
     public static void main(String[] args) throws Exception {
       try (ProcessRuntime runtime =
@@ -75,7 +75,8 @@ class IgnoredSignalsTest {
   @Test
   void eachMeansOfThisMachineResetsWhatIsIgnored() throws Exception {
     List<String> look = List.of("grep", "SigIgn", "/proc/self/status");
-    assertThat(outputWithIgnoredSignals(look)).endsWith("4207"); // beside those of the C library
+    // The higher bits are signals of the C library.
+    assertThat(outputWithIgnoredSignals(look)).endsWith("4207");
 
     List<List<String>> present = FreshStart.RESETS.stream().filter(FreshStart::works).toList();
 

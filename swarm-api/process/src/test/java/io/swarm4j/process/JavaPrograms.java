@@ -3,11 +3,11 @@ package io.swarm4j.process;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Java programs of the tests as commands. */
+/** Builds the commands that run Java test programs. */
 final class JavaPrograms {
   private JavaPrograms() {}
 
-  /** The command that runs a class with the class path of the tests. */
+  /** Returns the command that runs a main class on the test class path. */
   static List<String> command(Class<?> program) {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

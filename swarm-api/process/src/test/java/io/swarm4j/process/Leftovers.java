@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a runtime has left behind on the machine. */
+/** Finds the processes and files that a process runtime has left on the machine. */
 final class Leftovers {
   private Leftovers() {}
 
-  /** Processes that carry the mark of a runtime with that folder. */
+  /** Returns the processes that were started by the runtime with the given data directory. */
   static List<String> processes(Path directory) throws IOException {
     return marked(identity(directory));
   }
 
-  /** Processes that carry the mark of a runtime that is open. */
+  /** Returns the processes that were started by an open runtime. */
   static List<String> processesOf(ProcessRuntime runtime) {
     return marked(runtime.identity());
   }
@@ -28,7 +28,10 @@ final class Leftovers {
         .toList();
   }
 
-  /** Folders of tasks, on disk and in memory, and control groups. */
+  /**
+   * Returns the runtime's remaining task directories, on disk and in shared memory, and its control
+   * groups.
+   */
   static List<String> files(Path directory) throws IOException {
     String identity = identity(directory);
     try (Stream<Path> tasks = Files.list(directory.resolve("tasks"));
@@ -44,7 +47,10 @@ final class Leftovers {
     }
   }
 
-  /** Not by Files.find, which fails when a group of another test disappears. */
+  /**
+   * Lists the control groups below a directory. {@code Files.find} would fail if another test
+   * removed its group during the walk.
+   */
   private static Stream<Path> groups(File root, int depth) {
     File[] children = depth == 0 ? null : root.listFiles(File::isDirectory);
     return Stream.concat(

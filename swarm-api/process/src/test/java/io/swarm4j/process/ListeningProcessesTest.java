@@ -25,12 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process counts once it listens on its declared port. */
+/** Checks that a process counts as running only once it listens on its declared port. */
 @Tag("slow")
 @Timeout(120)
 class ListeningProcessesTest {
   private static final Duration LONG = Duration.ofSeconds(50);
-  private static final int PORT = 18080; // at the task's own address
+  // Each task binds its own address, so a fixed port is safe.
+  private static final int PORT = 18080;
 
   @TempDir Path dir;
 
@@ -46,7 +47,10 @@ class ListeningProcessesTest {
     }
   }
 
-  /** A release that listens once a file of its name exists. */
+  /**
+   * Returns a version of the spec that starts listening only once a file with the given name
+   * exists.
+   */
   private ServiceSpec release(ServiceSpec spec, String name) {
     String gate = "until [ -e \"$GATE\" ]; do sleep 0.05; done; exec \"$@\"";
     List<String> command = new ArrayList<>(List.of("sh", "-c", gate, "sh"));

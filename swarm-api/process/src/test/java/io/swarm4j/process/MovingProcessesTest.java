@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tasks that are processes move without a gap; each of them notes its start and its end. */
+/**
+ * Checks that process tasks move between nodes without downtime. Each task records its start and
+ * its exit in a journal.
+ */
 @Timeout(60)
 @Tag("slow")
 class MovingProcessesTest {
@@ -57,7 +60,7 @@ class MovingProcessesTest {
 
   @TempDir Path dir;
 
-  /** When images that are new are there. */
+  /** Completed by the test to end the simulated pull of new images. */
   private final CompletableFuture<Void> pulled = new CompletableFuture<>();
 
   private Swarm swarm;
@@ -80,7 +83,10 @@ class MovingProcessesTest {
     swarm.close();
   }
 
-  /** Processes whose preparation takes as long as a test wants if they have a release. */
+  /**
+   * A process runtime that simulates an image pull. Preparing a task of a new release waits for
+   * {@link #pulled}.
+   */
   private final class Pulling implements Runtime {
     private final Runtime runtime;
 
@@ -167,7 +173,10 @@ class MovingProcessesTest {
     return Files.readAllLines(dir.resolve(service));
   }
 
-  /** The lowest number of processes that ran at a time once there were {@code wanted}. */
+  /**
+   * Returns the lowest number of processes that ran at the same time after the service first
+   * reached {@code wanted}.
+   */
   private int fewest(String service, int wanted) throws IOException {
     int running = 0;
     int fewest = wanted;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** The process runtime does what every runtime must do. */
+/** Runs the runtime contract tests against the process runtime. */
 @Tag("slow")
 class ProcessRuntimeContractTest extends RuntimeContract {
 

@@ -228,7 +228,7 @@ class ProcessRuntimeTest {
     assertThat(Leftovers.processes(closed())).isEmpty();
   }
 
-  /** The folder of the runtime, which is closed without removing what its tasks left. */
+  /** Closes the runtime without removing the files of its tasks, and returns its directory. */
   private Path closed() {
     runtime.close();
     return dir;
@@ -438,7 +438,10 @@ class ProcessRuntimeTest {
     InputPipe typed = new InputPipe(credit -> {});
     ByteArrayOutputStream out =
         new ByteArrayOutputStream() {
-          /** Types at the prompt: the echo of earlier input could split any line. */
+          /**
+           * Types the input only after the prompt, because the echo of earlier input could split an
+           * output line.
+           */
           @Override
           public synchronized void write(byte[] bytes, int offset, int length) {
             super.write(bytes, offset, length);
@@ -463,7 +466,7 @@ class ProcessRuntimeTest {
             .build();
 
     Interaction session = container.exec(spec, new ExecStreams(typed, out, err));
-    session.resize(new TerminalSize(120, 40)); // most likely before the terminal is there
+    session.resize(new TerminalSize(120, 40)); // The terminal probably does not exist yet.
 
     assertThat(await(session.exit())).isEqualTo(7);
     assertThat(out.toString(StandardCharsets.UTF_8))
@@ -487,7 +490,7 @@ class ProcessRuntimeTest {
     assertThat(Leftovers.processes(closed())).isEmpty();
   }
 
-  /** Waits until something was written. */
+  /** An output stream that lets the test wait for the first write. */
   private static final class FirstLine extends OutputStream {
     private final CompletableFuture<Boolean> written = new CompletableFuture<>();
 
@@ -521,7 +524,8 @@ class ProcessRuntimeTest {
   @Test
   void theTimeOfEndedChildrenIsKnownAfterAStopWithoutAnEarlierSample() throws Exception {
     Container container =
-        ready("sh -c 'ulimit -t 1; while :; do :; done' 2> /dev/null; " + SLEEP); // burns a second
+        // The child uses one second of CPU time.
+        ready("sh -c 'ulimit -t 1; while :; do :; done' 2> /dev/null; " + SLEEP);
 
     await(container.stop(Duration.ZERO));
 
@@ -535,7 +539,8 @@ class ProcessRuntimeTest {
     Container container = ready("sleep 1011 & sleep 1012 & " + SLEEP);
 
     Container.Usage usage = await(container.usage());
-    while (usage.processes() < 4) { // the shell is still about to start some; @Timeout bounds this
+    // The shell may still be starting its children. The test's timeout bounds this loop.
+    while (usage.processes() < 4) {
       usage = await(container.usage());
     }
 

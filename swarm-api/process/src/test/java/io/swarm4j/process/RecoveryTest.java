@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a crash of the JVM leaves behind is ended by the next life of the runtime. */
+/** Checks that a new runtime cleans up the processes and files that a crashed JVM has left. */
 @Timeout(60)
 @Tag("slow")
 class RecoveryTest {
@@ -60,7 +60,7 @@ class RecoveryTest {
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try (BufferedReader output =
         new BufferedReader(new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8))) {
-      List<String> lines = output.lines().toList(); // those of its log among them
+      List<String> lines = output.lines().toList(); // The lines include log output.
       assertThat(child.waitFor()).isEqualTo(1);
       return lines.stream()
           .filter(line -> line.startsWith(TASK))

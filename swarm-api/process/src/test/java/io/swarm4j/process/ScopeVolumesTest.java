@@ -28,7 +28,7 @@ class ScopeVolumesTest {
 
   @TempDir Path dir;
 
-  /** Adds a row to the volume {@code data}; returns all that it has. */
+  /** Appends a row to a file in the volume {@code data}, and returns all rows of the file. */
   private List<String> addRow(Swarm scope, String row) throws IOException {
     Path copy = dir.resolve(row);
     String script = "cd $SWARM_VOLUMES_DIR/data && echo $0 >> rows && cp rows \"$1\"";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The folders that tasks get before their processes start. */
+/** Tests the directories that are created for a task before its process starts. */
 @Timeout(60)
 class TaskFolderTest {
   private static final int TASKS = 4;
@@ -51,7 +51,7 @@ class TaskFolderTest {
         together.await();
         folder.create(List.of(), List.of(Mount.volume("data" + i, "/data")));
       } catch (IOException refused) {
-        together.reset(); // nobody waits for this task any more
+        together.reset(); // Release the other threads, which would wait for this one.
         throw new UncheckedIOException(refused);
       } catch (Exception interrupted) {
         throw new IllegalStateException(interrupted);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a task names by a path stays in its own folder. */
+/** Checks that paths in a task's spec cannot escape the task's directory. */
 @Timeout(60)
 class TaskPathsTest {
   @TempDir Path dir;

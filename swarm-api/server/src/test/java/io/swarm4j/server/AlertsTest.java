@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The alerts of docs/operations.md, as Prometheus evaluates them. */
+/** Evaluates the alert rules of docs/operations.md with Prometheus's promtool. */
 @Tag("integration")
 class AlertsTest {
   private static final Path PROMTOOL = Path.of("/usr/bin/promtool");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What an operator asks of a node that runs. */
+/** Tests the commands that an operator sends to a running node. */
 @Timeout(120)
 @Tag("slow")
 class OperatorCommandsTest {
@@ -45,7 +45,7 @@ class OperatorCommandsTest {
         .images(JvmImages.builder().image("app", task -> task.awaitStop()).build());
   }
 
-  /** Runs a command: its exit code, and what it said. */
+  /** Runs a command, and returns its exit code followed by its output. */
   private String run(String... arguments) {
     StringWriter said = new StringWriter();
     CommandLine line = Main.line();
@@ -158,7 +158,7 @@ class OperatorCommandsTest {
     }
   }
 
-  /** A data plane that lacks a device until it is repaired. */
+  /** A data plane that reports a missing device until it is repaired. */
   private static final class Damaged extends IdleDataPlane {
     private volatile List<Difference> found = List.of(new Difference("device s4jx1", "up", ""));
 

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real Prometheus reads a node's metrics, and finds the tasks through the Engine API. */
+/**
+ * Checks that a real Prometheus can scrape a node's metrics and discover tasks through the Engine
+ * API.
+ */
 @Timeout(120)
 @Tag("integration")
 class PrometheusTest {
@@ -98,7 +101,7 @@ class PrometheusTest {
         .readTree(client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body());
   }
 
-  /** Asks Prometheus until the answer has as many entries as are awaited. */
+  /** Repeats a query until the response has the expected number of entries. */
   private JsonNode ask(String path, String list, int entries) throws Exception {
     while (true) {
       try {
@@ -107,7 +110,7 @@ class PrometheusTest {
           return found;
         }
       } catch (IOException starting) {
-        // it does not listen yet
+        // Prometheus is not listening yet.
       }
       LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
     }
@@ -133,7 +136,7 @@ class PrometheusTest {
             MonitorApi.start(
                 seat, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, metrics));
 
-    // Nothing listens where the tasks are: the monitor answers for them.
+    // The tasks do not listen on any port, so the node's monitor port is scraped in their place.
     start(
         String.format(
             Locale.ROOT,

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** A node that starts again with the settings that it was founded with, and is in trouble. */
+/**
+ * Tests a node that restarts with the settings that created its swarm while the swarm is degraded.
+ */
 @Timeout(120)
 @Tag("slow")
 class RestartedNodeTest {
@@ -38,7 +40,10 @@ class RestartedNodeTest {
     return SwarmNode.builder(folder.resolve(name)).hostname(name).listen("127.0.0.1:0");
   }
 
-  /** What the command does with a node that has started. */
+  /**
+   * Runs the step of the command {@code node} that creates or joins a swarm, with the option {@code
+   * --init}.
+   */
   private void enter(SwarmNode node) {
     CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of("SWARM_INIT", "true"));
     line.parseArgs("--engine", folder.resolve("engine.sock").toString());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** An operator manages scopes and their certificates through a node's socket. */
+/** Tests the commands that manage scopes and their certificates through a node's socket. */
 @Timeout(120)
 @Tag("slow")
 class ScopeCommandsTest {
@@ -37,7 +37,7 @@ class ScopeCommandsTest {
     swarm.close();
   }
 
-  /** Runs a command: its exit code, and what it said. */
+  /** Runs a command, and returns its exit code followed by its output. */
   private String run(String command) {
     StringWriter said = new StringWriter();
     CommandLine line = Main.line();

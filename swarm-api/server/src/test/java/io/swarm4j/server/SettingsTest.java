@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
-/** What a node is told by its configuration file, the environment and its options. */
+/**
+ * Tests how a node reads its settings from the configuration file, the environment and the command
+ * line.
+ */
 class SettingsTest {
   @TempDir Path folder;
 

@@ -5,7 +5,7 @@ import io.swarm4j.node.SwarmNode;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
-/** An application that says whether it is a member of a cluster, and ends. */
+/** A Spring application that prints whether it is a member of a cluster, and then exits. */
 @ImportAutoConfiguration({
   SwarmAotAutoConfiguration.class,
   SwarmAutoConfiguration.class,

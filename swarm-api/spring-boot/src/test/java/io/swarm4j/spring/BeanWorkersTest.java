@@ -40,7 +40,7 @@ class BeanWorkersTest {
 
   private static AnnotationConfigApplicationContext context(Class<?> application) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-    context.setAllowCircularReferences(false); // as Spring Boot does
+    context.setAllowCircularReferences(false); // This is Spring Boot's default.
     Map<String, Object> properties =
         Map.of("shards", "2", "never", "-", "spring.application.version", "1.4.0-SNAPSHOT");
     context

@@ -24,7 +24,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Three copies of an application with annotated workers go through a rolling upgrade. */
+/** Tests a rolling upgrade of three instances of an application with annotated workers. */
 @Tag("slow")
 @Timeout(240)
 class ClusterWorkersTest {
@@ -148,7 +148,7 @@ class ClusterWorkersTest {
     awaitHolders("billing", "0/4", "1/4", "2/4", "3/4");
 
     awaitMembers();
-    start(1, 1, () -> {}); // an old member starts
+    start(1, 1, () -> {}); // Start a member with the old version.
     assertThat(swarm(1).jobs().call("greet", Map.of("name", "Bob"), LIMIT)).isEqualTo("hello Bob");
     assertThat(swarm(2).jobs().call("greet", Map.of("name", "Eve"), LIMIT)).isEqualTo("hello Eve");
     awaitHolders("billing", "0/4", "1/4", "2/4", "3/4");

@@ -10,7 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.support.CronExpression;
 
-/** An expression that is copied from {@code @Scheduled} is due at the same times. */
+/**
+ * Checks that a six-field cron expression fires at the same times as it does in Spring's
+ * {@code @Scheduled}.
+ */
 class SixFieldsTest {
 
   @ParameterizedTest

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
-/** An application that Spring has processed ahead of time, without the properties of a cluster. */
+/** Tests an application that Spring has processed ahead of time without any cluster properties. */
 @Tag("slow")
 @Timeout(300)
 class SwarmAotAutoConfigurationTest {

@@ -16,7 +16,10 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
-/** No bean of the application is left out silently, in whichever order Spring makes them. */
+/**
+ * Checks that no bean of the application is silently ignored, regardless of the order in which
+ * Spring creates the beans.
+ */
 class SwarmAutoConfigurationTest {
   private static final JvmImage IDLE = task -> task.awaitStop();
 
@@ -73,7 +76,7 @@ class SwarmAutoConfigurationTest {
 
   private static AnnotationConfigApplicationContext context(Class<?>... configurations) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-    context.setAllowCircularReferences(false); // as Spring Boot does
+    context.setAllowCircularReferences(false); // This is Spring Boot's default.
     context.register(configurations);
     return context;
   }

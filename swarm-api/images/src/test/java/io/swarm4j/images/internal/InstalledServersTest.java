@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as they are written for the official images, with the servers of this machine. */
+/**
+ * Runs compose files that were written for the official images, using the servers that are
+ * installed on this machine.
+ */
 @Tag("integration")
 class InstalledServersTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -26,7 +26,10 @@ class AddressSelectionTest {
   private final List<String> moves = new ArrayList<>();
   private HostAddresses host = host("eth0=10.0.0.1");
 
-  /** The route to the managers leaves from the last address. */
+  /**
+   * Returns a host with the given addresses. Its route to the managers uses the last address as the
+   * source.
+   */
   private static HostAddresses host(String... addresses) {
     List<HostAddresses.Entry> all =
         Stream.of(addresses)

@@ -60,7 +60,7 @@ class NodeDirectoryTest {
 
   @Test
   void aKeyThatACrashLeftInTheClearIsSealedLater() throws Exception {
-    vault.lock(fresh); // and no more
+    vault.lock(fresh); // Simulate a crash after only the vault has been locked.
     directory.unlock(fresh);
 
     assertThat(directory.lock(vault, fresh)).isTrue();

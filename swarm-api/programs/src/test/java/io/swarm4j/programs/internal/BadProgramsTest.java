@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A program that cannot run says why, where a user who waits for it reads it. */
+/** Checks that a user who waits for a program that cannot run is told the reason. */
 @Tag("slow")
 class BadProgramsTest {
   private static final int MAJOR_VERSION = 7;
@@ -73,7 +73,10 @@ class BadProgramsTest {
     swarm.close();
   }
 
-  /** What waiting for a service of that image says, once a task of it is as expected. */
+  /**
+   * Deploys a service with the image, waits until a task matches the predicate, and returns the
+   * text of the service's outcome.
+   */
   private static String outcome(String image, String ports, Predicate<Task> expected) {
     String file =
         """

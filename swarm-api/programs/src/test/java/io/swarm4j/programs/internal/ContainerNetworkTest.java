@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A Java program finds the network of a container. {@link OneAddressTest} runs this once more. */
+/**
+ * Checks that a Java program sees the network that it would see in a container. {@link
+ * OneAddressTest} runs these tests again with a single loopback address.
+ */
 @Tag("slow")
 class ContainerNetworkTest {
   private static final String STACK =

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults reach the processes that have left their task's group, session or environment. */
+/**
+ * Checks that faults reach child processes that have left their task's process group or session, or
+ * have cleared their environment.
+ */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
 @Tag("slow")

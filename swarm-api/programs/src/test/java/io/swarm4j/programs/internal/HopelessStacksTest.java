@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The wait for a stack that cannot converge ends long before its limit, and says why. */
+/**
+ * Checks that waiting for a stack that cannot converge ends long before the timeout, and gives the
+ * reason.
+ */
 @Tag("slow")
 @Timeout(240)
 class HopelessStacksTest {

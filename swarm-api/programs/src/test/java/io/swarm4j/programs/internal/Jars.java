@@ -10,7 +10,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
 
-/** Packs {@link Listener}. */
+/** Builds jars that contain the program {@link Listener}. */
 final class Jars {
   private Jars() {}
 
@@ -19,8 +19,10 @@ final class Jars {
   }
 
   /**
-   * @param mainClass null for none
-   * @param change may damage the class file
+   * Writes a jar with the class {@link Listener}.
+   *
+   * @param mainClass the main class in the manifest, or null for none
+   * @param change modifies the bytes of the class file, for example to damage it
    */
   static Path listener(Path jar, String mainClass, Consumer<byte[]> change) throws IOException {
     Manifest manifest = new Manifest();

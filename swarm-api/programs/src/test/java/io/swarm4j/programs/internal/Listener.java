@@ -8,8 +8,9 @@ import java.net.Socket;
 import java.util.Arrays;
 
 /**
- * A small program. With {@code exit CODE LINE} it prints and ends. With {@code ADDRESS PORT
- * TEXT...} it prints a line, listens, and answers the texts.
+ * A small test program. With the arguments {@code exit CODE LINE}, it prints the line and exits
+ * with the code. With {@code ADDRESS PORT TEXT...}, it prints a line, listens, and sends the texts
+ * to each client.
  */
 public final class Listener {
   private Listener() {}

@@ -35,8 +35,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * {@link ContainerNetworkTest} and {@link ProgramFaultsTest} where 127.0.0.1 is the only address,
- * as on every Mac.
+ * Runs {@link ContainerNetworkTest} and {@link ProgramFaultsTest} in a network namespace whose only
+ * address is 127.0.0.1, as on macOS.
  */
 @Tag("integration")
 class OneAddressTest {
@@ -46,7 +46,7 @@ class OneAddressTest {
   private static final String FEW_PORTS =
       "echo 40000 40299 > /proc/sys/net/ipv4/ip_local_port_range";
 
-  /** This JDK, and the newest that is installed beside it. */
+  /** Returns this JDK, and the newest installed JDK if that one is newer. */
   static Stream<Path> jdks() throws IOException {
     Path own = JavaCommand.OWN_HOME;
     try (Stream<Path> others = Files.list(own.getParent())) {
@@ -106,7 +106,10 @@ class OneAddressTest {
     assertThat(machine.waitFor()).as(output).isZero();
   }
 
-  /** Tasks send in turn from all UDP ports, and hence from the numbers of all TCP listeners. */
+  /**
+   * A program whose tasks send from every free UDP port, so that they also use the port numbers of
+   * all TCP listeners.
+   */
   static final class ReusedPorts {
     private ReusedPorts() {}
 
@@ -136,7 +139,10 @@ class OneAddressTest {
     }
   }
 
-  /** The machine listens on all free ports, while a task never opens the one that it declares. */
+  /**
+   * A program that listens on all free ports of the machine, while a task never opens the port that
+   * it declares.
+   */
   static final class TakenPorts {
     private static final List<ServerSocket> TAKEN = new ArrayList<>();
 
@@ -165,7 +171,7 @@ class OneAddressTest {
     }
   }
 
-  /** What runs on that machine. */
+  /** The program that runs the test classes inside the network namespace. */
   static final class Inside {
     private Inside() {}
 

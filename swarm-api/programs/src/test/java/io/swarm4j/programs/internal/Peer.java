@@ -36,9 +36,9 @@ import java.util.stream.Collectors;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * A program that knows nothing of a swarm. It serves with each kind of socket, always on the
- * wildcard address, and answers {@code HOSTNAME PEER-ADDRESS LOCAL-PORT}. On port 7080 it also does
- * what the query of a request says.
+ * A test program that does not use Swarm4J. It listens with each kind of Java socket, and replies
+ * with {@code HOSTNAME PEER-ADDRESS LOCAL-PORT}. On the HTTP port 7080, it also executes the
+ * command in a request's query.
  */
 public final class Peer {
   static final int HTTP = 7080;
@@ -161,7 +161,7 @@ public final class Peer {
     }
   }
 
-  /** The different answers to a datagram from each UDP port that is free. */
+  /** Sends a datagram from every free UDP port, and returns the distinct replies. */
   private static String sweep(InetSocketAddress to) throws IOException {
     List<DatagramSocket> sockets = new ArrayList<>();
     Set<String> answers = new TreeSet<>();
@@ -189,7 +189,7 @@ public final class Peer {
     return new String(reply.getData(), 0, reply.getLength(), UTF_8);
   }
 
-  @SuppressWarnings({"JdkObsolete", "BanJNDI"}) // the JDK's one client of DNS
+  @SuppressWarnings({"JdkObsolete", "BanJNDI"}) // JNDI is the only DNS client in the JDK.
   private static String askNameServer(String name) throws Exception {
     Hashtable<String, String> settings = new Hashtable<>();
     settings.put("java.naming.factory.initial", "com.sun.jndi.dns.DnsContextFactory");

@@ -13,14 +13,17 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Deploys and asks {@link Peer}. */
+/** Helpers that deploy the program {@link Peer} and send commands to it. */
 final class Peers {
   static final Duration LIMIT = Duration.ofSeconds(90);
 
-  /** Options that make a JVM start with little processor time. */
+  /** JVM options that reduce the CPU time of the start. */
   static final String[] LIGHT = {"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m"};
 
-  /** Runs on the JDK that the property {@code swarm4j.test.java} names, by default on this one. */
+  /**
+   * The program {@link Peer}. It runs on the JDK in the system property {@code swarm4j.test.java},
+   * or on this JDK by default.
+   */
   static final Program PROGRAM =
       Program.main(Peer.class)
           .withJvmOptions(LIGHT)
@@ -39,7 +42,10 @@ final class Peers {
     }
   }
 
-  /** What a task of a service that publishes {@link Peer#HTTP} answers. */
+  /**
+   * Sends a command to a task of a service that publishes {@link Peer#HTTP}, and returns the
+   * response.
+   */
   static String ask(Swarm swarm, String service, String query) {
     URI uri = swarm.services().uri("s_" + service, Peer.HTTP).resolve("/?" + query);
     try (InputStream body = uri.toURL().openStream()) {

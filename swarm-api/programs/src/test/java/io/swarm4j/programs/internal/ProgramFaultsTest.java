@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Faults reach unchanged programs. {@link OneAddressTest} runs this once more. */
+/**
+ * Checks that injected faults affect unmodified programs. {@link OneAddressTest} runs these tests
+ * again with a single loopback address.
+ */
 @Tag("slow")
 class ProgramFaultsTest {
   private static final long TIMEOUT_MILLIS = 200;
@@ -62,7 +65,10 @@ class ProgramFaultsTest {
     return Peers.ask(swarm, "client", query);
   }
 
-  /** Asks, and sees that no answer comes for now. */
+  /**
+   * Sends a command, asserts that no response arrives within a short time, and returns the pending
+   * response.
+   */
   private static CompletableFuture<String> unanswered(String query) {
     CompletableFuture<String> answer =
         CompletableFuture.supplyAsync(() -> ask(query), work -> new Thread(work).start());
@@ -141,7 +147,8 @@ class ProgramFaultsTest {
             "task s_native.1 to s_server.1", "native program", "serverOnly(\"s_native\")");
     faults.between("native", "client").partition().close();
     faults.isolation("client").close();
-    faults.isolation("server").close(); // the balancer is on the way
+    // This is allowed, because the traffic passes through the balancer.
+    faults.isolation("server").close();
     faults.freeze("native").close();
     faults.kill("native");
 

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What programs find besides a network, and that they leave nothing. */
+/**
+ * Tests the environment of programs apart from the network, and checks that programs leave nothing
+ * behind.
+ */
 @Tag("slow")
 class ProgramsTest {
   private static final String JAVA = JavaCommand.OWN_HOME.resolve("bin/java").toString();
@@ -156,7 +159,7 @@ class ProgramsTest {
     }
   }
 
-  /** Runs two tasks, one of them frozen, until its input ends. */
+  /** A program that runs two tasks, one of them frozen, until its standard input is closed. */
   static final class Owner {
     private Owner() {}
 

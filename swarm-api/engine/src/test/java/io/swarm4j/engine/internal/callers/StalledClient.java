@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A client that takes nothing unless it is told to. */
+/** A client that reads a response only when the test calls {@link #takeAll}. */
 final class StalledClient implements Sink {
   final CompletableFuture<Boolean> aborted = new CompletableFuture<>();
   Response.Incoming input;

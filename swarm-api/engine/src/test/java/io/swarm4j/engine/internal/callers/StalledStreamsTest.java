@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each kind of stream counts for the bound over all scopes, which here has room for one. */
+/**
+ * Checks that each kind of stream counts against the limit that all scopes share. The limit in this
+ * test allows a single stream.
+ */
 @Timeout(120)
 class StalledStreamsTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class EventHubTest {
 
-  /** A client that keeps up, and notes the names of the methods that are called. */
+  /**
+   * Returns a sink that never stalls, and records the names of the methods that are called on it.
+   */
   private static Sink noting(BlockingQueue<String> calls) {
     return (Sink)
         Proxy.newProxyInstance(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is about to stop gives its tasks away first. */
+/** Checks that a node moves its tasks to other nodes before it stops. */
 @Timeout(120)
 @Tag("slow")
 class DrainTest {
@@ -49,7 +49,7 @@ class DrainTest {
     nodes.close();
   }
 
-  /** Where the tasks of the service run. */
+  /** Returns the nodes of the running tasks. */
   private static List<NodeId> places(View view) {
     return view.tasks().stream()
         .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
@@ -117,7 +117,7 @@ class DrainTest {
     worker.close();
     manager = nodes.own(nodes.builder(manager.hostname()).listen(address).start());
     swarm = manager.swarm();
-    // what the request would have done, had only its answer been lost
+    // Apply the drain request by hand, as if only its response had been lost.
     swarm.nodes().update("w1", spec -> spec.withLabels(Map.of(Departures.STOPPED, "true")));
     swarm.nodes().availability("w1", Availability.DRAIN);
 

@@ -46,7 +46,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a worker's data plane is told of the state, from the manager's store to its own copy. */
+/**
+ * Tests which part of the state a worker's data plane receives, from the manager's store to the
+ * worker's copy.
+ */
 class NetworkStatePublisherTest extends PublishedStore {
   private final Node here = node("w1", "10.0.0.1");
   private final Node there = node("w2", "10.0.0.2");
@@ -67,7 +70,7 @@ class NetworkStatePublisherTest extends PublishedStore {
     return worker.view().services().stream().map(Service::name).toList();
   }
 
-  /** The service {@code web} of a new scope, with one task on that scope's only network. */
+  /** Creates the service {@code web} in a new scope, with one task on the scope's only network. */
   private Task tenant(String scope, String network, boolean named, Node node) {
     Network own = network(network);
     ServiceSpec spec = ServiceSpec.of("web", "web");
@@ -257,7 +260,7 @@ class NetworkStatePublisherTest extends PublishedStore {
     return () -> credentials;
   }
 
-  /** Runs a process of the node for a while, and kills it. */
+  /** Simulates one run of the node's process, which is killed after a while. */
   private FollowedState run(Path file, NodeTls.Source key, FollowedState state) {
     try (Loop process = time.newLoop("process")) {
       new SavedNetworkState(file, key, state, process, () -> true).start();

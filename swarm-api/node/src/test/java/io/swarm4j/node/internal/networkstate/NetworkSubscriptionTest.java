@@ -37,7 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is sent how much of the network state, and that it adds up to the whole. */
+/**
+ * Tests how much of the network state each worker is sent, and that the updates add up to the
+ * correct state.
+ */
 class NetworkSubscriptionTest extends PublishedStore {
   private final Network ingress = network("ingress");
   private final Network back = network("back");
@@ -271,7 +274,7 @@ class NetworkSubscriptionTest extends PublishedStore {
     assertThat(workers).allMatch(each -> each.state.view().cluster().overlayKeys().isEmpty());
   }
 
-  /** With more than a few workers, commits are published together. */
+  /** With more than a few workers, the publisher batches commits. */
   @ParameterizedTest
   @CsvSource({"1, 4", "2, 4", "3, 8", "4, 60", "5, 60"})
   @Tag("slow")

@@ -42,7 +42,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A leader's store and its publisher, on virtual time. */
+/**
+ * Base class that provides a leader's store and its {@link NetworkStatePublisher}, under virtual
+ * time.
+ */
 public abstract class PublishedStore {
   private static final RecordMarshaller<FromManager> WIRE =
       new RecordMarshaller<>(FromManager.class);
@@ -61,7 +64,7 @@ public abstract class PublishedStore {
     time.settle();
   }
 
-  /** The other end of a session. */
+  /** A fake worker that subscribes to the publisher and applies the messages that it receives. */
   public final class Worker {
     final NodeId id;
     public final FollowedState state = new FollowedState();
@@ -69,10 +72,10 @@ public abstract class PublishedStore {
     public final NetworkStateReceiver receiver = new NetworkStateReceiver(state);
     private @Nullable StateChecksums checksums;
 
-    /** Whether both ends speak the current protocol. */
+    /** Whether both ends support the current protocol, which can resume a subscription. */
     public boolean resumable = true;
 
-    /** Messages that arrive before the connection breaks. */
+    /** The number of messages that are delivered before the connection breaks. */
     public int arriving = Integer.MAX_VALUE;
 
     public Worker(Node node) {

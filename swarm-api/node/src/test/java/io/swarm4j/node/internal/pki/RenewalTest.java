@@ -89,7 +89,7 @@ class RenewalTest {
     assertThat(asked).isEqualTo(renewed);
     Instant before = since;
     for (Instant each : renewed) {
-      // a certificate begins an hour early
+      // The bounds allow for certificates being backdated by an hour.
       assertThat(Duration.between(before, each))
           .isBetween(Duration.ofDays(44), Duration.ofDays(73));
       before = each;
@@ -99,7 +99,7 @@ class RenewalTest {
         .hasSizeGreaterThan(10);
   }
 
-  /** As of a node that was stopped while it was being promoted. */
+  /** This happens to a node that was stopped while it was being promoted. */
   @Test
   void whatWasAskedForBeforeTheStartIsNotPutOff() {
     Renewal other =

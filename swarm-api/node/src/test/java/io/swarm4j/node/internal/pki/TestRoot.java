@@ -21,7 +21,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A self-signed certificate and its key, as a user brings them along. */
+/** A self-signed root certificate and its key, like those that a user supplies. */
 public record TestRoot(String certificate, KeyPair pair) {
 
   public static TestRoot of(String algorithm, int bits) {
@@ -60,7 +60,10 @@ public record TestRoot(String certificate, KeyPair pair) {
     return Certificates.pem(pair.getPrivate());
   }
 
-  /** As {@code openssl genrsa -traditional} and {@code openssl ecparam -genkey} write it. */
+  /**
+   * Returns the key in the PEM format of {@code openssl genrsa -traditional} or {@code openssl
+   * ecparam -genkey}.
+   */
   public String traditional() throws IOException {
     PrivateKeyInfo info = PrivateKeyInfo.getInstance(pair.getPrivate().getEncoded());
     if (pair.getPrivate() instanceof ECPrivateKey ec) {

@@ -62,7 +62,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A connection from one node to a task of another, both on this machine. */
+/**
+ * Tests relaying a connection from one node to a task on another node. Both nodes run on this
+ * machine.
+ */
 @Timeout(60)
 class RelayTest {
   private static final NodeId THERE = new NodeId(1, 1);
@@ -113,7 +116,7 @@ class RelayTest {
         null);
   }
 
-  /** A task whose program listens at 127.0.0.1, as its node has told. */
+  /** Returns a task whose status reports that its program listens on 127.0.0.1. */
   private Task task() {
     List<Integer> ports = List.of(program.getLocalPort());
     ContainerStatus container =
@@ -155,7 +158,10 @@ class RelayTest {
     }
   }
 
-  /** A connection to the task; its node is asked first whether there is one. */
+  /**
+   * Opens a relayed connection to the task. The relay first probes whether the task listens, so
+   * that connection is accepted and closed here.
+   */
   private Socket call() throws IOException {
     program.accept().close();
     while (true) {
@@ -230,7 +236,7 @@ class RelayTest {
     assertThat(ask(other.getLocalPort())).isEqualTo(Status.Code.NOT_FOUND);
   }
 
-  /** What the node says to somebody who wants to reach a port at the task's address. */
+  /** Asks the node to relay a connection to a port of the task, and returns the gRPC status. */
   private Status.Code ask(int port) {
     RelayPeers peers = own(new RelayPeers(here, connections, time, null, lost -> {}, now -> {}));
     peers.call(Set.of(place.peer()));

@@ -92,14 +92,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** Whoever does not belong in is told why, and the swarm serves on. */
+/**
+ * Checks that unauthorized or malformed peers are rejected with a reason, and that the swarm keeps
+ * working.
+ */
 @Timeout(180)
 @Tag("slow")
 class IntrudersTest {
   private static final Duration CALL = Duration.ofSeconds(20);
   private static final AtomicInteger TESTS = new AtomicInteger();
 
-  /** One swarm for all tests: each leaves it serving. */
+  /** The directory of the swarm that all tests share. Each test must leave that swarm working. */
   @TempDir static Path home;
 
   private static TestNodes swarm;
@@ -139,7 +142,7 @@ class IntrudersTest {
         .isInstanceOf(Convergence.Converged.class);
   }
 
-  // tokens
+  // Tests of join tokens
 
   private void refusedJoin(String token, String why) {
     SwarmNode node = nodes.start("w1");
@@ -226,7 +229,7 @@ class IntrudersTest {
     }
   }
 
-  // certificates
+  // Tests of certificates
 
   private NodeCredentials credentials(CertificateAuthority by, NodeIdentity as, Duration life) {
     KeyPair pair = CertificateAuthority.newKey();
@@ -337,7 +340,7 @@ class IntrudersTest {
     TestNodes.awaitState(manager, worker.id(), NodeState.READY);
   }
 
-  // wire
+  // Tests of malformed network traffic
 
   private Socket socket() throws IOException {
     HostPort address = HostPort.parse(manager.address());
@@ -369,7 +372,8 @@ class IntrudersTest {
     Socket silent = socket();
     Socket loris = socket();
     OutputStream drip = loris.getOutputStream();
-    byte[] record = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 252, 3, 3}; // a handshake that begins
+    // These bytes are the start of a TLS handshake.
+    byte[] record = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 252, 3, 3};
     CompletableFuture<Void> dripping =
         CompletableFuture.runAsync(
             () -> {
@@ -385,7 +389,8 @@ class IntrudersTest {
               throw new AssertionError("a peer may go on for a minute");
             });
 
-    readToTheEnd(silent.getInputStream()); // returns when the manager's patience is over
+    // This returns when the manager's timeout closes the connection.
+    readToTheEnd(silent.getInputStream());
     readToTheEnd(loris.getInputStream());
     dripping.join();
   }
@@ -402,7 +407,7 @@ class IntrudersTest {
                           "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                   peer.getInputStream().readAllBytes();
                 } catch (IOException done) {
-                  // the joiner hangs up
+                  // The joining node has closed the connection.
                 }
               });
       server.setDaemon(true);
@@ -502,7 +507,7 @@ class IntrudersTest {
     }
   }
 
-  // identities and directories
+  // Tests of node identities and data directories
 
   @Test
   void aCopiedDataDirectoryIsFoundOut() throws Exception {
@@ -553,7 +558,7 @@ class IntrudersTest {
         .hasMessageContaining("in use");
   }
 
-  /** Also as root, whom rights do not stop: nobody writes into a file system that is read only. */
+  /** Uses a read-only file system, because file permissions do not stop root. */
   @Test
   @Tag("integration")
   void aDirectoryThatCanNotBeWrittenIsRefused() throws Exception {
@@ -593,7 +598,7 @@ class IntrudersTest {
     }
   }
 
-  // the port of the managers' log
+  // Tests of the Raft port
 
   private SSLContext contextOf(NodeCredentials credentials) throws Exception {
     RaftTls tls = NodeTls.raft(() -> credentials, time, certificate -> () -> true);
@@ -616,7 +621,7 @@ class IntrudersTest {
     return socket;
   }
 
-  /** Whether the managers' log answers whoever has these credentials. */
+  /** Checks whether the manager's Raft port accepts a peer with these credentials. */
   private boolean isLetIn(NodeCredentials credentials) throws Exception {
     return isLetIn(
         contextOf(credentials),
@@ -654,7 +659,10 @@ class IntrudersTest {
     assertThat(isLetIn(credentials(own, removed, day))).as("no member any more").isFalse();
   }
 
-  /** TLS can take a session up again, and then nobody looks at the certificate. */
+  /**
+   * A resumed TLS session skips the certificate check, so a removed manager must not be able to
+   * resume one.
+   */
   @Test
   void aManagerThatWasRemovedDoesNotComeBackByAnOldSession() throws Exception {
     CertificateAuthority own = SwarmAuthority.signer(authority(), time);

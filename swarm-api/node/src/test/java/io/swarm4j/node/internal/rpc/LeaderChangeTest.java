@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What waits for a leader goes on with the event, not after a pause: no time passes here. */
+/**
+ * Checks that calls that wait for a leader resume as soon as the leader changes, and not after a
+ * retry delay. Virtual time never advances in these tests.
+ */
 class LeaderChangeTest {
   private final VirtualTime time = new VirtualTime(7);
   private final Loop loop = time.newLoop("manager");
@@ -154,7 +157,9 @@ class LeaderChangeTest {
     assertThat(reader).isCompleted();
   }
 
-  /** Of a manager that follows until its replica is told otherwise. */
+  /**
+   * A log that commits nothing. Its manager stays a follower until the test notifies the replica.
+   */
   private static final class HeldLog implements Log {
     private Replica replica;
 

@@ -12,7 +12,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 
 class PaddedGzipCompressorTest {
-  /** What gRPC logs of each frame at level DEBUG. */
+  /** The number of bytes of each frame that gRPC logs at level DEBUG. */
   private static final int LOGGED = 64;
 
   private static byte[] veiled(String text) throws IOException {

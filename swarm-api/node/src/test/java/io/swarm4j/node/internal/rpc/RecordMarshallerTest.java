@@ -18,10 +18,10 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
-/** Messages between nodes. */
+/** Tests the encoding of messages between nodes. */
 class RecordMarshallerTest {
 
-  /** The types of all requests and answers. */
+  /** Returns all request and response types of the node protocol. */
   private static List<Class<?>> messages() {
     List<Class<?>> types = new ArrayList<>();
     for (Field method : NodeProtocol.class.getDeclaredFields()) {
@@ -54,7 +54,7 @@ class RecordMarshallerTest {
 
   private static <T> boolean isRefused(
       RecordMarshaller<T> marshaller, Object message, Chance chance) throws IOException {
-    @SuppressWarnings("unchecked") // made for this type
+    @SuppressWarnings("unchecked") // The message was generated for this marshaller's type.
     byte[] bytes = marshaller.stream((T) message).readAllBytes();
     assertThat(marshaller.parse(new ByteArrayInputStream(bytes))).isNotNull();
     try {

@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** The server's end of a call that goes nowhere. */
+/** A fake server-side gRPC call that records the messages and the status that are sent to it. */
 final class RecordedCall extends ServerCall<String, String> {
   private final String method;
   private final List<String> sent = new ArrayList<>();
@@ -27,7 +27,7 @@ final class RecordedCall extends ServerCall<String, String> {
     return sent;
   }
 
-  /** What it was closed with; null while it is open. */
+  /** Returns the status with which the call was closed, or null while it is open. */
   @Nullable Status ended() {
     return ended;
   }

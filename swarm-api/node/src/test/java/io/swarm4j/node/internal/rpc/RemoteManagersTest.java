@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A worker's sessions over real connections. */
+/** Tests a worker's sessions with a manager over real connections. */
 @Timeout(120)
 @Tag("slow")
 class RemoteManagersTest {
@@ -108,7 +108,10 @@ class RemoteManagersTest {
     }
   }
 
-  /** Earlier releases have the TLS of the JDK, which resumes without showing a certificate. */
+  /**
+   * Also runs with the JDK's TLS, which earlier releases use. It resumes a session without
+   * presenting the certificate again.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSecondSessionBuildsOnTheStateOfTheFirst(boolean jdk) throws Exception {

@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes values of the types that the store's encoding knows. */
+/** Generates random values of the types that the store's codec supports. */
 final class SampleValues {
   private static final List<String> TEXTS = List.of("", "web", "10.0.0.7", "127.0.0.1:2377", "é");
   private static final int DEEPEST = 6;
   private static final int TRIES = 3;
 
-  /** Types whose checks leave chance little choice. */
+  /** Fixed values for types whose validation would reject almost all random values. */
   private static final Map<Class<?>, Object> KNOWN =
       Map.of(
           ServiceSpec.class,
@@ -44,7 +44,9 @@ final class SampleValues {
     this.chance = chance;
   }
 
-  /** A message; null if none was found that its constructor takes. */
+  /**
+   * Returns a random value of the type, or null if no attempt passed the constructor's validation.
+   */
   @Nullable Object of(Class<?> type) {
     return value(type, 0);
   }
@@ -103,7 +105,10 @@ final class SampleValues {
     throw new AssertionError(type + " is new to the store's encoding");
   }
 
-  /** Constructors check their values: some combinations are refused. */
+  /**
+   * Creates a record from random components. It tries several times, because constructors reject
+   * some combinations.
+   */
   private @Nullable Object record(Class<?> type, int depth) {
     if (depth > DEEPEST) {
       return null;

@@ -15,14 +15,17 @@ import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** Who has no certificate yet gets little time and little room. */
+/** Tests the limits on time and capacity for callers that have no certificate yet. */
 class UnauthenticatedCallLimiterTest {
   private static final String JOIN = NodeProtocol.JOIN.getFullMethodName();
 
   private final List<Runnable> deadlines = new ArrayList<>();
   private final UnauthenticatedCallLimiter strangers = new UnauthenticatedCallLimiter(timer());
 
-  /** Runs at once what is given to it, and keeps what is to come later. */
+  /**
+   * Returns an executor that runs immediate tasks at once, and stores scheduled tasks for the test
+   * to run.
+   */
   private ScheduledExecutorService timer() {
     return (ScheduledExecutorService)
         Proxy.newProxyInstance(
