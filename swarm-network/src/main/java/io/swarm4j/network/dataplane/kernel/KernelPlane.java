@@ -26,12 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the kernel of one node carry the swarm's traffic. Needs Linux, the right to administer the
- * network, and the programs {@code ip}, {@code bridge}, {@code nft} and {@code nsenter}.
+ * The kernel data plane of one node. It configures bridges, VXLAN devices, routes, nftables and
+ * IPsec so that the Linux kernel carries the swarm's traffic. It needs the privilege to administer
+ * the network, and the programs {@code ip}, {@code bridge}, {@code nft} and {@code nsenter}.
  *
- * <p>Thread-safe; the work is done on a loop of its own, which it blocks. If a step fails, what is
- * in force is not known any more: the next configuration is then put in place as a whole, as after
- * a start.
+ * <p>The plane remembers the last {@link KernelConfig} that it applied, and normally sends only the
+ * differences to the kernel. This keeps updates cheap, but changes by other programs go unnoticed
+ * until {@link #diagnose} or {@link #restoreIfFlushed} checks for them. After a failed step the
+ * kernel's state is unknown, so the next configuration is applied in full, as it is after a start.
+ *
+ * <p>This class is thread-safe. It does its work on a dedicated loop, which it blocks while
+ * external programs run.
  */
 public final class KernelPlane implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KernelPlane.class);
@@ -65,22 +70,25 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a plane.
+   * Returns a builder for a plane.
    *
-   * @param node the node's address on the network between the nodes
-   * @param loop where the work is done, which blocks it; closed with the plane
+   * @param node the node's IPv4 address on the network that connects the nodes
+   * @param loop the loop on which the plane does its blocking work; it is closed together with the
+   *     plane
+   * @throws io.swarm4j.model.InvalidSpecException if {@code node} is not an IPv4 address
    */
   public static Builder builder(Ip node, Loop loop) {
     return new Builder(node, loop);
   }
 
   /**
-   * Puts a configuration in force; calls take effect in their order, and one that is older than
-   * what is in force changes nothing.
+   * Applies a configuration to the kernel. Calls take effect in order, and a configuration that is
+   * older than the applied one is ignored.
    *
-   * @return completes with the revision in force; exceptionally with a {@link KernelException} if
-   *     the kernel refused it, in which case the next call starts afresh, or with {@link
-   *     UnavailableException} if the plane is closed
+   * @return a stage that completes with the applied revision. It fails with a {@link
+   *     KernelException} if the kernel rejects the configuration, in which case the next call
+   *     applies its configuration in full. It fails with an {@link UnavailableException} if the
+   *     plane is closed
    */
   public CompletionStage<Long> apply(KernelConfig config) {
     return onLoop(() -> enforce(config));
@@ -106,7 +114,10 @@ public final class KernelPlane implements AutoCloseable {
     return config.revision();
   }
 
-  /** Ends the helper processes that have had no change for a while, until none is left. */
+  /**
+   * Starts a periodic check that stops the nft processes that have been idle for a while. The check
+   * ends when no such process is left.
+   */
   private void watchSessions() {
     if (!watchingSessions) {
       watchingSessions = true;
@@ -122,12 +133,14 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Changes the node's end of the data path; the next configuration is put in place as a whole.
+   * Changes the addresses that this node uses for overlay traffic. The change takes effect with the
+   * next configuration, which is applied in full.
    *
-   * @param local the address of the host from which overlays send
-   * @param advertised the one to which other nodes send; another if it is translated
-   * @param probePort the UDP port of the host that gets those datagrams for the port of overlays
-   *     which begin with {@link #probeHeader}; 0 for none
+   * @param local the host address from which overlay packets are sent
+   * @param advertised the address to which other nodes send; it differs from {@code local} behind
+   *     NAT
+   * @param probePort the local UDP port that receives the probes, which are datagrams for the VXLAN
+   *     port that begin with {@link #probeHeader}; 0 for none
    */
   public void useDataPath(Ip local, Ip advertised, int probePort) {
     loop.execute(
@@ -140,7 +153,7 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
-  /** How a datagram begins that tries the data path. */
+  /** Returns the bytes that must begin a datagram that probes the data path between two nodes. */
   public static byte[] probeHeader() {
     return ProbeChain.header();
   }
@@ -152,18 +165,19 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * The published ports that are not open since other programs of the host listen on them; each
-   * {@link #apply} looks again.
+   * Returns the published ports that are not open because other programs on the host listen on
+   * them. Each call of {@link #apply} checks these ports again.
    */
   public List<PublishedPort> held() {
     return foreign.held();
   }
 
   /**
-   * Compares what the kernel has with what it shall have.
+   * Compares the kernel's actual configuration with the configuration that was last applied.
    *
-   * @param repair whether to put that in place
-   * @return what differs, or differed; empty if nothing has been put in force yet
+   * @param repair whether to apply the configuration again if there are differences
+   * @return a stage with the differences that were found before any repair; the list is empty if no
+   *     configuration has been applied yet
    */
   public CompletionStage<List<Difference>> diagnose(boolean repair) {
     return onLoop(
@@ -181,10 +195,11 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Puts the configuration in place again if the host's rules were flushed, as by the reload of a
-   * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}.
+   * Applies the configuration again if the host's rules were flushed, for example by a firewall
+   * reload. Also adds the node's rules to a firewall that was enabled in the meantime. This check
+   * is much cheaper than {@link #diagnose}.
    *
-   * @return whether rules or routes were missing, or out of place
+   * @return a stage that completes with whether any rules or routes were missing or misplaced
    */
   public CompletionStage<Boolean> restoreIfFlushed() {
     return onLoop(
@@ -200,7 +215,10 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
-  /** Puts the configuration in place again if an overlay has lost its bridge, or has another. */
+  /**
+   * Applies the configuration again if the bridge of an overlay network has been deleted or
+   * replaced. Otherwise restores only the routes and the iptables rules.
+   */
   CompletionStage<Void> restoreBridges() {
     return onLoop(
         () -> {
@@ -208,7 +226,8 @@ public final class KernelPlane implements AutoCloseable {
           if (present != null && certain && !kernel.devices().areJoined(present.overlays())) {
             restore(present);
           } else if (present != null && certain) {
-            kernel.restoreRules(present); // the engine has put its own first
+            // The Docker Engine may have inserted its own rules before the node's.
+            kernel.restoreRules(present);
           }
           return null;
         });
@@ -221,16 +240,17 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Lets encrypted overlays keep sending where the keys have not changed for too many packets. Once
-   * a minute is often enough.
+   * Recreates the IPsec associations that are approaching their packet limit, so that encrypted
+   * networks keep working when the keys are not rotated. Calling this method once a minute is
+   * enough.
    *
-   * @return how many associations were made anew
+   * @return a stage that completes with the number of recreated associations
    */
   public CompletionStage<Integer> renewWornAssociations() {
     return onLoop(() -> inForce == null ? 0 : kernel.renewWornAssociations(inForce));
   }
 
-  /** A task's namespace is gone, or is about to go: nothing is changed there any more. */
+  /** Stops changing a task's network namespace, which has been removed or is about to be. */
   public void forget(String task) {
     loop.execute(
         () -> {
@@ -244,7 +264,10 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
-  /** Takes what is ours out of a namespace in which no task is any more, if it is still there. */
+  /**
+   * Removes the swarm's nftables tables from a namespace that no longer has a task, if the
+   * namespace still exists.
+   */
   CompletionStage<Void> vacate(NetworkNamespace namespace) {
     return onLoop(
         () -> {
@@ -253,41 +276,56 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
-  /** See {@link TaskNamespaces#leadNames}. Blocks the caller, so as not to wait for the loop. */
+  /**
+   * Redirects the DNS queries of a starting container to the node's DNS server; see {@link
+   * TaskNamespaces#leadNames}. This runs on the caller's thread and blocks it, so that it does not
+   * wait behind other work on the loop.
+   */
   void leadNames(NetworkNamespace container, Ip server) {
     kernel.tasks().leadNames(container, server);
   }
 
-  /** Whether a namespace is known to be another than the host's. Blocks. */
+  /** Returns whether the namespace exists and is not the host's namespace. This method blocks. */
   boolean isApart(NetworkNamespace namespace) {
     return namespace.differsFrom(host);
   }
 
-  /** The name server of its engine in a container; empty if it has none. */
+  /**
+   * Looks up the Docker Engine's DNS resolver in a container's namespace. The result is empty if
+   * the container has none.
+   */
   CompletionStage<Optional<EngineResolver>> resolverIn(NetworkNamespace namespace) {
     return onLoop(() -> kernel.tasks().resolverIn(namespace));
   }
 
   /**
-   * The longest packet, in bytes, that overlays carry as one: what the network between the nodes
-   * does, less what it takes to wrap it.
+   * Returns the MTU of unencrypted overlay networks in bytes, which is the MTU of the network
+   * between the nodes minus the VXLAN overhead.
    */
   public CompletionStage<Integer> mtu() {
     return onLoop(kernel.devices()::mtu);
   }
 
-  /** The host's interfaces, those of overlays left out, with their IPv4 addresses. */
+  /**
+   * Returns the IPv4 addresses of each interface of the host, except for the devices of overlay
+   * networks.
+   */
   public CompletionStage<Map<String, List<Ip>>> interfaces() {
     return onLoop(kernel.devices()::interfaces);
   }
 
-  /** Removes everything that this or an earlier plane of the node made. */
+  /**
+   * Removes all devices, rules and routes that this plane, or an earlier plane of the node, has
+   * created on the host.
+   */
   public CompletionStage<Void> remove() {
     return onLoop(
         () -> {
           if (inForce != null) {
             inForce.tasks().stream()
-                .filter(task -> task.detour() != null) // which would lead nowhere
+                // The DNS redirection of these tasks would otherwise point to a server that no
+                // longer exists.
+                .filter(task -> task.detour() != null)
                 .forEach(task -> kernel.tasks().vacate(task.namespace()));
           }
           kernel.remove();
@@ -316,7 +354,10 @@ public final class KernelPlane implements AutoCloseable {
     return result.minimalCompletionStage();
   }
 
-  /** What a network asks for and this data plane does not do. Does not block. */
+  /**
+   * Returns a fault for each setting of a network spec that this data plane does not support. This
+   * method does not block.
+   */
   public List<Fault> unsupported(NetworkSpec spec) {
     List<Fault> faults = new ArrayList<>();
     if (spec.encrypted() && !noEncryption.isEmpty()) {
@@ -362,17 +403,19 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * The link-layer address that the holder of an IPv4 address on an overlay must have: other nodes
-   * send to it without asking.
+   * Returns the MAC address that an interface with the given IPv4 address must have on an overlay
+   * network. Other nodes derive the MAC address from the IP address instead of sending ARP
+   * requests.
    */
   public static String linkAddress(Ip address) {
     return OverlayDevices.linkAddress(address);
   }
 
   /**
-   * The subnets to which a host has routes that are not of the swarm. Blocks.
+   * Returns the subnets to which a host has routes, except for the routes to the swarm's overlay
+   * networks. This method blocks.
    *
-   * @throws KernelException if they cannot be read
+   * @throws KernelException if the routes cannot be read
    */
   public static List<Subnet> hostRoutes(NetworkNamespace host) {
     NamespaceTools tools = new NamespaceTools(host, new ProcessCommands(TIMEOUT));
@@ -384,10 +427,10 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * The addresses of a host at which other machines may reach it, but for those on overlays.
-   * Blocks.
+   * Returns the addresses at which other machines may be able to reach a host, except for its
+   * addresses on overlay networks. This method blocks.
    *
-   * @throws KernelException if they cannot be read
+   * @throws KernelException if the addresses cannot be read
    */
   public static List<Ip> hostAddresses(NetworkNamespace host) {
     return new NamespaceTools(host, new ProcessCommands(TIMEOUT))
@@ -399,28 +442,32 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Refuses a host on which this program cannot configure networks. Blocks.
+   * Checks that the host has the privileges, programs and nftables support that the kernel data
+   * plane needs. This method blocks.
    *
-   * @throws KernelException with what is missing
+   * @throws KernelException if a requirement is not met; the message names it
    */
   public static void require(NetworkNamespace host) {
     HostCheck.require(new NamespaceTools(host, new ProcessCommands(TIMEOUT)));
   }
 
-  /** Ends the work; what is in force stays so, and traffic continues. */
+  /**
+   * Stops the plane's loop and helper processes, and releases its port reservations. The applied
+   * configuration stays in the kernel, so traffic continues to flow.
+   */
   @Override
   public void close() {
     if (!closed) {
       closed = true;
       loop.close();
-      kernel.close(); // what was queued on the loop is not run any more
+      kernel.close(); // Close it directly, because the closed loop no longer runs queued work.
       if (reservations != null) {
         reservations.close();
       }
     }
   }
 
-  /** Options of a {@link KernelPlane}. Not thread-safe. */
+  /** A builder for a {@link KernelPlane}. This class is not thread-safe. */
   public static final class Builder {
     private static final int LOWEST_PORT = 1024;
     private static final int HIGHEST_PORT = 49_151;
@@ -441,15 +488,17 @@ public final class KernelPlane implements AutoCloseable {
           .orThrow();
     }
 
-    /** The host's namespace; by default that of this process. */
+    /** Sets the network namespace of the host. The default is the namespace of this process. */
     public Builder namespace(NetworkNamespace namespace) {
       this.namespace = namespace;
       return this;
     }
 
     /**
-     * The port of VXLAN where the swarm names none, 1024 to 49151; by default 4789. The same on all
-     * nodes.
+     * Sets the UDP port of VXLAN that is used if the swarm specifies none. The default is 4789. All
+     * nodes must use the same port.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if the port is not between 1024 and 49151
      */
     public Builder dataPathPort(int port) {
       Check.of("KernelPlane")
@@ -460,9 +509,11 @@ public final class KernelPlane implements AutoCloseable {
     }
 
     /**
-     * Has the plane bind its published ports, so that other programs are refused them.
+     * Makes the plane bind a socket to each published port, so that other programs cannot bind that
+     * port. By default no ports are reserved.
      *
-     * @param enter takes the thread of the plane's loop into the host's namespace
+     * @param enter moves the calling thread into the host's network namespace; it is run once on
+     *     the plane's loop
      */
     public Builder reservePorts(Runnable enter) {
       this.enter = enter;
@@ -474,7 +525,7 @@ public final class KernelPlane implements AutoCloseable {
       return this;
     }
 
-    /** Makes the plane, which leaves the kernel alone until it gets a configuration. */
+    /** Creates the plane. The plane sets up no networks until it receives a configuration. */
     public KernelPlane build() {
       return new KernelPlane(this);
     }

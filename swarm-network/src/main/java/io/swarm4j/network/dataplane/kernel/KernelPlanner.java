@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out what one node's kernel shall do, in step with the state of the swarm. Not thread-safe.
+ * Computes the {@link KernelConfig} of one node from the swarm's state, and updates it
+ * incrementally as the state changes. This class is not thread-safe.
  */
 final class KernelPlanner {
   private final ServiceShares shares;
@@ -40,20 +41,22 @@ final class KernelPlanner {
   private Map<TaskId, Outlook> outlooks = Map.of();
 
   /**
-   * A container that was connected to the network of a task after its creation.
+   * The DNS setup of a container that was connected to a task's network after the container was
+   * created.
    *
-   * @param server the address of this node to which its engine forwards; null if it does not
+   * @param server the address of this node to which the container's engine forwards DNS queries;
+   *     null if the engine does not forward to this node
    */
   record Latecomer(@Nullable Ip server, EngineResolver resolver) {}
 
-  /** Knows of services alone until {@link #reset}. */
+  /** Creates a planner, which must be initialized with {@link #reset} before it is used. */
   KernelPlanner(NodeId node, State state) {
     this.shares = new ServiceShares(node, state);
     this.overlays = new Overlays(node);
     this.isolation = new IsolationPlanner(node);
   }
 
-  /** Computes everything anew, as after a restart. */
+  /** Discards all cached results and recomputes them from the state. */
   void reset(State state) {
     shares.reset(state);
     overlays.reset(state);
@@ -61,10 +64,10 @@ final class KernelPlanner {
   }
 
   /**
-   * Follows the state.
+   * Updates the cached results for changes of the state.
    *
-   * @param state after all changes
-   * @return whether the node's kernel may have to do anything else than before
+   * @param state the state after all the changes
+   * @return whether the node's kernel configuration may have changed
    */
   boolean apply(List<Change> changes, State state) {
     return shares.apply(changes, state)
@@ -80,21 +83,22 @@ final class KernelPlanner {
   }
 
   /**
-   * The host's interfaces, for ports that are open on some; whether they are others than before.
+   * Sets the host's interfaces and their addresses, which are needed for ports that are bound to an
+   * interface. Returns whether they have changed.
    */
   boolean know(Map<String, List<Ip>> interfaces) {
     return shares.know(interfaces);
   }
 
   /**
-   * The whole of it.
+   * Returns the complete kernel configuration of the node.
    *
-   * @param state what was followed up to
-   * @param namespaces of the tasks that run here
+   * @param state the state that was last passed to {@link #reset} or {@link #apply}
+   * @param namespaces the network namespace of each task that runs on this node
    */
   KernelConfig config(State state, Map<TaskId, NetworkNamespace> namespaces) {
     List<OverlayKey> keys = state.cluster().overlayKeys();
-    // None is there before its keys are: nothing may leave unencrypted.
+    // Omit encrypted networks until their keys exist, so that no packet leaves unencrypted.
     List<Overlay> present =
         overlays.all(state).stream()
             .filter(overlay -> !overlay.encrypted() || !keys.isEmpty())
@@ -112,7 +116,11 @@ final class KernelPlanner {
         isolation.isolation(state, namespaces, shares::mesh));
   }
 
-  /** The ports behind the engine's proxy, and the ways back to the engine's name server. */
+  /**
+   * Returns the container ports to which programs of the host connect. These are the ports behind
+   * the engine's proxy, and the ports through which the node's DNS server reaches the engine's
+   * resolver.
+   */
   private Set<Target> called(State state, List<LocalTask> tasks) {
     Set<Target> called = new HashSet<>();
     proxied.forEach(
@@ -127,28 +135,43 @@ final class KernelPlanner {
     return called;
   }
 
-  /** Notes the ports of a task that its engine publishes; whether they are others than before. */
+  /**
+   * Records the ports of a task that the Docker Engine publishes itself, and returns whether they
+   * have changed.
+   */
   boolean proxy(TaskId task, Set<Integer> ports) {
     Set<Integer> before = ports.isEmpty() ? proxied.remove(task) : proxied.put(task, ports);
     return !ports.equals(before == null ? Set.of() : before);
   }
 
-  /** Notes whose task it is; null if it has no owner any more. */
+  /**
+   * Records that the task belongs to a container that was connected to its network after creation.
+   * A null {@code container} removes the record.
+   */
   void know(TaskId task, @Nullable Latecomer container) {
     latecomers.compute(task, (id, before) -> container);
   }
 
-  /** What the tasks of latecomers see, by the last {@link #config}. */
+  /**
+   * Returns the DNS view of each task whose container has several tasks or needs its DNS queries
+   * redirected, as computed by the last call of {@link #config}.
+   */
   Map<TaskId, Outlook> outlooks() {
     return outlooks;
   }
 
-  /** Published ports that are not open since there is no such interface. */
+  /**
+   * Returns the published ports that are not open because they are bound to an interface that does
+   * not exist.
+   */
   Set<MissingInterface> missing() {
     return shares.missing();
   }
 
-  /** A container has a further task for each network that it was connected to later. */
+  /**
+   * Returns one entry for each container on this node, and recomputes {@link #outlooks}. A
+   * container has an additional task for each network that it was connected to after its creation.
+   */
   private List<LocalTask> tasks(State state, Map<TaskId, NetworkNamespace> namespaces) {
     Map<NetworkNamespace, List<Task>> containers = new LinkedHashMap<>();
     namespaces.forEach(
@@ -175,7 +198,11 @@ final class KernelPlanner {
     return local;
   }
 
-  /** Tasks of the same networks share one list, so that its changes are worked out once. */
+  /**
+   * Returns the entry for one container, combining all of its tasks. Containers on the same
+   * networks share one list of virtual services, so that changes to the list are computed only
+   * once.
+   */
   private LocalTask container(State state, NetworkNamespace namespace, List<Task> tasks) {
     StringJoiner id = new StringJoiner("+");
     Ip gateway = null;
@@ -198,7 +225,10 @@ final class KernelPlanner {
     return new LocalTask(id.toString(), namespace, shares.virtual(reached), gateway, detour);
   }
 
-  /** The networks on which a task makes calls: for that of a scope not the ingress network. */
+  /**
+   * Returns the networks on which a task may open connections. For a task of a named scope, this
+   * excludes the ingress network.
+   */
   private static List<NetworkId> reached(State state, Task task) {
     List<NetworkId> all = networks(List.of(task));
     return task.scope().isEmpty()
@@ -215,9 +245,10 @@ final class KernelPlanner {
   }
 
   /**
-   * None for a container whose engine reaches this node as it is.
+   * Returns how to redirect a container's DNS queries to this node, or null if the queries already
+   * reach the node.
    *
-   * @param all the tasks of that container
+   * @param all all tasks of the container
    */
   private @Nullable NameDetour detour(State state, Task task, List<Task> all) {
     Latecomer container = latecomers.get(task.id());
@@ -246,8 +277,9 @@ final class KernelPlanner {
   }
 
   /**
-   * Published ports lead to a task of the default scope on the ingress network, or else on its
-   * first.
+   * Returns the network through which published ports reach a task, or null if there is none. In
+   * the default scope, this is the ingress network if the task is attached to it, and otherwise the
+   * task's first network. In a named scope, it is the network of the task's default route.
    */
   private static @Nullable Network entrance(State state, Task task) {
     if (!task.scope().isEmpty()) {

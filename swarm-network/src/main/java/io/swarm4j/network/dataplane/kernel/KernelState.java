@@ -10,7 +10,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes what our part of a node's kernel holds. Blocks; not thread-safe. */
+/**
+ * Reads and writes everything that the swarm configures in a node's kernel: devices, routes,
+ * nftables tables, iptables rules and IPsec. All methods block, and this class is not thread-safe.
+ */
 final class KernelState {
   private static final Logger log = LoggerFactory.getLogger(KernelState.class);
 
@@ -29,7 +32,7 @@ final class KernelState {
   private int probes;
   private int idleRounds;
 
-  /** Whether the kernel can do what {@link StaleFlows} needs. */
+  /** Whether the kernel supports the nftables features that {@link StaleFlows} needs. */
   private boolean movesFlows;
 
   KernelState(NetworkNamespace namespace, Ip node, int defaultPort, CommandRunner commands) {
@@ -46,7 +49,10 @@ final class KernelState {
     this.routing = new HostRouting(host);
   }
 
-  /** See {@link KernelPlane#useDataPath}; counts from the next {@link #replace} on. */
+  /**
+   * Sets the addresses for overlay traffic, as described at {@link KernelPlane#useDataPath}. They
+   * take effect with the next {@link #replace}.
+   */
   void useDataPath(Ip own, Ip advertised, int probePort) {
     node = advertised;
     local = own;
@@ -62,12 +68,15 @@ final class KernelState {
     return tasks;
   }
 
-  /** On which ports programs of the host listen. */
+  /** Returns the sockets on which programs of the host listen. */
   HostListeners listeners() {
     return host.listeners();
   }
 
-  /** Puts a configuration in the place of whatever there is of ours. */
+  /**
+   * Applies a configuration in full, replacing whatever the swarm has configured in the kernel
+   * before.
+   */
   void replace(KernelConfig config) {
     ipsec.replace(encryption(config), EncryptionTable.of(config, port(config)));
     IsolationTable isolation = isolation(config);
@@ -117,17 +126,25 @@ final class KernelState {
     return config.port() == 0 ? defaultPort : config.port();
   }
 
-  /** See {@link Ipsec#renewWorn}. */
+  /**
+   * Recreates the IPsec associations that are approaching their packet limit, and returns their
+   * number. See {@link Ipsec#renewWorn}.
+   */
   int renewWornAssociations(KernelConfig inForce) {
     return ipsec.renewWorn(encryption(inForce));
   }
 
-  /** Why this host can not encrypt overlays; empty if it can. */
+  /**
+   * Returns the reason why this host cannot encrypt overlay networks, or an empty string if it can.
+   */
   String noEncryption() {
     return ipsec.obstacle();
   }
 
-  /** Why this host can not give overlays IPv6 addresses; empty if it can. */
+  /**
+   * Returns the reason why this host cannot use IPv6 on overlay networks, or an empty string if it
+   * can.
+   */
   String noIpv6() {
     try {
       host.run("sh", "-c", "cd /proc/sys/net/ipv6");
@@ -139,14 +156,20 @@ final class KernelState {
     }
   }
 
-  /** Whether the host still has the tables that {@link #replace} has made. */
+  /**
+   * Returns whether the host still has the IPv4 NAT table and, if one is needed, the isolation
+   * table that {@link #replace} created.
+   */
   boolean hasTables(KernelConfig inForce) {
     List<String> tables = host.run("nft", "list", "tables").lines().map(String::strip).toList();
     return tables.contains("table " + Family.V4.table())
         && (isolation(inForce).isEmpty() || tables.contains("table inet " + IsolationTable.NAME));
   }
 
-  /** Puts routes and the rules of iptables back in place; returns whether any was not. */
+  /**
+   * Restores missing or misplaced routes and iptables rules, and returns whether anything had to be
+   * changed.
+   */
   boolean restoreRules(KernelConfig inForce) {
     boolean routes = routing.restore(inForce.overlays());
     return firewall.open() || routes;
@@ -158,7 +181,10 @@ final class KernelState {
     }
   }
 
-  /** Adds a part to the host's table that not every kernel has. */
+  /**
+   * Adds optional rules to the host's table. If the kernel does not support them, logs the message
+   * {@code otherwise} and continues.
+   */
   private void tryToAdd(List<String> part, String otherwise) {
     try {
       host.nft(part);
@@ -180,7 +206,10 @@ final class KernelState {
     }
   }
 
-  /** Turns one configuration, which is in force, into another. */
+  /**
+   * Applies only the differences between the currently applied configuration {@code before} and the
+   * configuration {@code after}.
+   */
   void change(KernelConfig before, KernelConfig after) {
     idleRounds = 0;
     Encryption last = encryption(before);
@@ -188,10 +217,12 @@ final class KernelState {
     EncryptionTable table = EncryptionTable.of(before, port(before));
     EncryptionTable nextTable = EncryptionTable.of(after, port(after));
     ipsec.begin(last, next, table, nextTable);
-    // The overlay of a scope is confined for as long as its bridge is there.
+    // Isolate both the old and the new networks during the change, because a network of a named
+    // scope must be isolated for as long as its bridge exists.
     IsolationTable both = isolation(after).withOverlaysOf(isolation(before));
     change(isolation(before), both);
-    // First traffic to removed endpoints stops, and last the routes to new ones take effect.
+    // The order matters. The device changes first stop the traffic to removed endpoints, and the
+    // NAT rules that send traffic to new endpoints take effect afterwards.
     devices.change(before.overlays(), after.overlays(), port(after));
     routing.change(before.overlays(), after.overlays());
     NatTable old = NatTable.ofHost(before.without(after));
@@ -214,20 +245,21 @@ final class KernelState {
   private void change(IsolationTable before, IsolationTable after) {
     List<String> changes = before.changesTo(after);
     if (changes.containsAll(IsolationTable.removal())) {
-      host.nft(changes); // as all tables that are made anew
+      // Tables are always recreated or deleted by a separate nft process, not through the session.
+      host.nft(changes);
     } else if (!changes.isEmpty()) {
       session.apply(changes);
     }
   }
 
-  /** There is a table as soon as there is anything for it. */
+  /** Updates the host's IPv6 table, and creates the table when it gets its first entries. */
   private void changeHostIpv6(NatTable before, NatTable after) {
     if (!before.equals(after)) {
       host.nft(before.isEmpty() ? after.create(true) : before.changesTo(after));
     }
   }
 
-  /** What differs from a configuration that is meant to be in force. */
+  /** Returns the differences between the kernel's actual state and the given configuration. */
   List<Difference> differences(KernelConfig config) {
     List<Difference> found = new ArrayList<>();
     found.addAll(devices.differences(config.overlays()));
@@ -242,7 +274,10 @@ final class KernelState {
     return found;
   }
 
-  /** Removes all that is ours on the host; what is in the tasks' namespaces goes with these. */
+  /**
+   * Removes everything that the swarm has configured on the host. The tables in the tasks'
+   * namespaces disappear together with those namespaces.
+   */
   void remove() {
     firewall.close();
     ipsec.remove();
@@ -253,13 +288,16 @@ final class KernelState {
     routing.remove();
   }
 
-  /** Called periodically after a change; returns whether a session may still be open. */
+  /**
+   * Closes the nft sessions that have been idle for several calls, and returns whether a session
+   * may still be open. The plane calls this method periodically after a change.
+   */
   boolean closeIdleSessions() {
     tasks.closeIdleSessions();
     if (++idleRounds <= TaskNamespaces.IDLE_ROUNDS) {
       return true;
     }
-    session.close(); // the next change opens it again
+    session.close(); // The next change reopens the session.
     return false;
   }
 

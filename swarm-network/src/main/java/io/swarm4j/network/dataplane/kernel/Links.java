@@ -11,9 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The network devices of one namespace, as {@code ip -d addr show} lists them. */
+/** The network devices of one namespace, parsed from the output of {@code ip -d addr show}. */
 record Links(List<Link> all) {
-  /** {@code 57: veth1@if56: <BROADCAST,UP> mtu 1450 … master s4jb4097 …}. */
+  /**
+   * Matches the first line of a device, such as {@code 57: veth1@if56: <BROADCAST,UP> mtu 1450 …
+   * master s4jb4097 …}.
+   */
   private static final Pattern HEADER =
       Pattern.compile("(\\d+): ([^:@\\s]+)(?:@(?:if(\\d+)|[^:\\s]+))?: <([^>]*)>(.*)");
 
@@ -27,14 +30,16 @@ record Links(List<Link> all) {
   }
 
   /**
-   * A device.
+   * A network device.
    *
-   * @param index its number in the namespace
-   * @param peer the number of its other end in that one's namespace; 0 if it has none elsewhere
-   * @param master the bridge that it is on; empty if none
-   * @param hairpin whether that bridge sends packets back to it that came from it
-   * @param linkAddress its link-layer address; empty if it has none
-   * @param addresses with the lengths of their prefixes
+   * @param index the interface index within the namespace
+   * @param peer the interface index of the veth peer in the peer's namespace; 0 if there is no peer
+   *     in another namespace
+   * @param master the bridge to which the device is attached; empty if there is none
+   * @param hairpin whether the bridge may send a packet back out through the device on which it
+   *     arrived
+   * @param linkAddress the MAC address; empty if the device has none
+   * @param addresses the IP addresses with their prefix lengths
    */
   record Link(
       int index,
@@ -49,7 +54,10 @@ record Links(List<Link> all) {
       addresses = List.copyOf(addresses);
     }
 
-    /** Its first IPv4 address, with the length of the prefix; empty if it has none. */
+    /**
+     * Returns the device's first IPv4 address with its prefix length, or an empty string if it has
+     * none.
+     */
     String address() {
       return addresses.stream().filter(each -> !each.contains(":")).findFirst().orElse("");
     }
@@ -86,7 +94,7 @@ record Links(List<Link> all) {
         ADDRESS.matcher(block).results().map(each -> each.group(1)).toList());
   }
 
-  /** Our devices, by name. */
+  /** Returns the swarm's bridges and VXLAN devices by name. */
   Map<String, Link> ours() {
     Map<String, Link> ours = new TreeMap<>();
     for (Link link : all) {
@@ -97,7 +105,10 @@ record Links(List<Link> all) {
     return ours;
   }
 
-  /** The device whose other end, in another namespace, is {@code end}. */
+  /**
+   * Returns the veth peer of {@code end}, which is a device of another namespace, or null if the
+   * peer is not in this namespace.
+   */
   @Nullable Link otherEnd(Link end) {
     for (Link link : all) {
       if (link.index() == end.peer() && link.peer() == end.index()) {

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What of two lists without duplicates is only in one of them. It costs little where most elements
- * are the same and in the same place, as between two configurations of a node.
+ * The difference between two lists without duplicates. Computing it is cheap if the lists share a
+ * long prefix and suffix, as the lists of consecutive configurations do.
  *
- * @param gone what only the first has
- * @param added what only the second has
+ * @param gone the elements that only the first list contains
+ * @param added the elements that only the second list contains
  */
 record ListDifference<T>(List<T> gone, List<T> added) {
 

@@ -20,14 +20,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** At which node each address of each network is, in step with the state. Not thread-safe. */
+/**
+ * Tracks on which node each address of each network is located, as the state changes. This class is
+ * not thread-safe.
+ */
 final class Locations {
   private final Map<NetworkId, SortedMap<Ip, Place>> byNetwork = new HashMap<>();
 
   /**
-   * Where an address is.
+   * The location of an address.
    *
-   * @param link the IPv4 address of its holder; if it has none, the address itself
+   * @param link the IPv4 address from which the endpoint's MAC address is derived; the address
+   *     itself if the endpoint has no IPv4 address
    */
   record Place(NodeId node, Ip link) {}
 
@@ -51,7 +55,10 @@ final class Locations {
     state.nodes().forEach(this::put);
   }
 
-  /** Follows the state; the networks on which anything is elsewhere now. */
+  /**
+   * Updates the locations for changes of the state, and returns the networks on which an address
+   * was added, removed or moved.
+   */
   Set<NetworkId> apply(List<Change> changes) {
     Set<NetworkId> touched = new TreeSet<>();
     for (Change change : changes) {
@@ -113,7 +120,7 @@ final class Locations {
     }
   }
 
-  /** Who is where on a network. */
+  /** Returns the location of each address on a network. */
   SortedMap<Ip, Place> of(NetworkId network) {
     return byNetwork.getOrDefault(network, new TreeMap<>());
   }

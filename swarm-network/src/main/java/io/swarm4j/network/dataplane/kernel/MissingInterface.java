@@ -3,10 +3,11 @@ package io.swarm4j.network.dataplane.kernel;
 import io.swarm4j.model.ServiceId;
 
 /**
- * A published port that asks for an interface which the node does not have, and is not open there.
+ * A published port that is not open on a node because it is bound to an interface that the node
+ * does not have.
  *
- * @param service whose port it is
- * @param name the interface
- * @param port the port's number
+ * @param service the service that publishes the port
+ * @param name the name of the missing interface
+ * @param port the published port number
  */
 public record MissingInterface(ServiceId service, String name, int port) {}

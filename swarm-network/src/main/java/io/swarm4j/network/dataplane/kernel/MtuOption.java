@@ -4,26 +4,35 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.NetworkSpec;
 import java.util.Optional;
 
-/** The option of a network that says, as in Docker, how long packets between nodes may be. */
+/**
+ * Reads and validates the network option {@code com.docker.network.driver.mtu}, which sets the MTU
+ * of the path between nodes, as in Docker.
+ */
 final class MtuOption {
   private static final String NAME = "com.docker.network.driver.mtu";
   private static final int MAX_COUNT = 65_535;
 
-  /** What every host must take of IPv4, and of IPv6. */
+  /**
+   * The smallest packet size that every IPv4 host must accept. {@link #MIN_V6} is the minimum for
+   * IPv6.
+   */
   private static final int MIN_V4 = 576;
 
   private static final int MIN_V6 = 1280;
 
   private MtuOption() {}
 
-  /** Its value; 0 if it has none that is valid, which a network of an earlier version may have. */
+  /**
+   * Returns the value of the option, or 0 if it is absent or invalid. A network that an earlier
+   * version created may have an invalid value.
+   */
   static int of(NetworkSpec spec) {
     String text = spec.options().getOrDefault(NAME, "");
     int value = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
     return value >= least(spec) && value <= MAX_COUNT ? value : 0;
   }
 
-  /** What is wrong with it. */
+  /** Returns the fault to report if the option has an invalid value. */
   static Optional<Fault> fault(NetworkSpec spec) {
     String text = spec.options().getOrDefault(NAME, "0");
     return text.equals("0") || of(spec) != 0

@@ -5,14 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the questions for names of a container reach the node, if it was connected to a network of
- * the swarm after its creation.
+ * A redirection that leads a container's DNS queries to the node's DNS server. It is needed for a
+ * container that was connected to a swarm network after its creation.
  */
 public sealed interface NameDetour permits BeforeEngine, Redirect {
 
-  /** The resolver for the names that are none of the swarm's; null for the one that tasks use. */
+  /**
+   * Returns the resolver to which the node forwards the container's queries for names outside the
+   * swarm, or null to use the usual upstream servers.
+   */
   @Nullable InetSocketAddress wayBack();
 
-  /** The commands that add it to the table of the container. */
+  /** Returns the nft commands that add the redirection to the container's table. */
   List<String> create();
 }

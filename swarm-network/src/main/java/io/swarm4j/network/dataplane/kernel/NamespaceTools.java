@@ -8,14 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The programs {@code ip}, {@code bridge} and {@code nft} in one network namespace. Blocks. */
+/**
+ * Runs the programs {@code ip}, {@code bridge} and {@code nft} in one network namespace. All
+ * methods block.
+ */
 record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
 
   void nft(List<String> changes) {
     batch(changes, "nft", "-f", "-");
   }
 
-  /** Has nft and the kernel judge changes without making them. */
+  /** Asks nft and the kernel to validate changes without applying them. */
   void checkNft(List<String> changes) {
     batch(changes, "nft", "-c", "-f", "-");
   }
@@ -24,7 +27,10 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     batch(changes, "ip", "-batch", "-");
   }
 
-  /** The same for one address family, such as {@code -6}. */
+  /**
+   * Runs a batch of {@code ip} commands for one address family, given as an option such as {@code
+   * -6}.
+   */
   void ip(String family, List<String> changes) {
     batch(changes, "ip", family, "-batch", "-");
   }
@@ -33,25 +39,33 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     batch(changes, "bridge", "-batch", "-");
   }
 
-  /** Gives a program lines to read, if there are any. */
+  /**
+   * Runs a program with the given lines as its standard input. Does nothing if there are no lines.
+   */
   void batch(List<String> lines, String... program) {
     if (!lines.isEmpty()) {
       commands.run(namespace.command(program), String.join("\n", lines) + "\n");
     }
   }
 
-  /** Sets a switch below {@code /proc/sys/net}, if the kernel has it. */
+  /** Sets a sysctl below {@code /proc/sys/net} to 1, if the kernel has that setting. */
   void turnOn(String setting) {
     run("sh", "-c", "[ ! -e \"$0\" ] || echo 1 > \"$0\"", "/proc/sys/net/" + setting);
   }
 
-  /** Otherwise the neighbors of a device keep sending to its former address for up to a minute. */
+  /**
+   * Makes a device notify its neighbors when its MAC address changes. Otherwise they keep sending
+   * to the old address for up to a minute.
+   */
   void announceChangesOfLinkAddress(String device) {
     turnOn("ipv4/conf/" + device + "/arp_notify");
     turnOn("ipv6/conf/" + device + "/ndisc_notify");
   }
 
-  /** A file of {@code /proc/net}; empty if the kernel does not have it. */
+  /**
+   * Returns the content of a file in {@code /proc/net}, or an empty string if the file does not
+   * exist.
+   */
   String procNet(String name) {
     Path file = Path.of("/proc/net", name);
     if (!namespace.equals(NetworkNamespace.OWN)) {
@@ -64,17 +78,17 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     }
   }
 
-  /** What a program says. */
+  /** Runs a program in the namespace and returns its output. */
   String run(String... program) {
     return commands.run(namespace.command(program), "");
   }
 
-  /** The same in words, line by line. */
+  /** Runs a program in the namespace and returns its output as lines, each split into words. */
   List<String[]> lines(String... program) {
     return run(program).lines().map(line -> line.strip().split("\\s+")).toList();
   }
 
-  /** The word that follows another. */
+  /** Returns the word that follows {@code key}, or {@code otherwise} if there is none. */
   static String after(String[] words, String key, String otherwise) {
     for (int i = 0; i + 1 < words.length; i++) {
       if (words[i].equals(key)) {
@@ -88,18 +102,21 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     return Links.parse(run("ip", "-d", "addr", "show"));
   }
 
-  /** On which ports programs listen. */
+  /** Returns the sockets on which programs listen in the namespace. */
   HostListeners listeners() {
     return HostListeners.parse(
         run("sh", "-c", "cd /proc/net; cat tcp tcp6 udp udp6 2> /dev/null || true"));
   }
 
-  /** Our table as nft lists it; null if there is none. */
+  /**
+   * Returns nft's listing of the swarm's NAT table for an address family, or null if the table does
+   * not exist.
+   */
   @Nullable String table(Family family) {
     return table(family.word, NatTable.NAME);
   }
 
-  /** The same for any table. */
+  /** Returns nft's listing of the named table, or null if the table does not exist. */
   @Nullable String table(String family, String name) {
     try {
       return run("nft", "-n", "list", "table", family, name);

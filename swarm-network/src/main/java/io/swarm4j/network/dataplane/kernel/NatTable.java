@@ -17,44 +17,52 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of our nftables table for one address family in one namespace: elements by set or
- * map.
+ * The desired content of the swarm's nftables table for one address family in one network
+ * namespace. The host's table translates published ports, and a task's table translates virtual
+ * addresses.
  *
- * <p>There are three kinds of entries, each with a map of its own that tells how many slots the
- * entry has, and one map per number of slots that tells who has which slot:
+ * <p>An instance holds the elements of each set and map, and is immutable, so any thread may use
+ * it. Keeping the endpoints in maps instead of rules means that an update replaces only the
+ * affected elements. In return, traffic is divided in units of slots, which only approximates the
+ * shares of many endpoints; see {@link Slots}.
+ *
+ * <p>There are three kinds of entries. Each kind has one verdict map that leads from an entry to
+ * the chain for its number of slots. For each number of slots, another map assigns an endpoint to
+ * each slot:
  *
  * <pre>
- * kind       entry                      slots
- * vip        address                    address . slot                   : endpoint
- * published  protocol . port            protocol . port . slot           : endpoint . port
+ * kind       key of the entry           key and value of a slot
+ * vip        address                    address . slot : endpoint
+ * published  protocol . port            protocol . port . slot : endpoint . port
  * bound      address . protocol . port  address . protocol . port . slot : endpoint . port
  * </pre>
  *
- * <p>Ports have such maps for each protocol, too, as in {@code published2_udp}: nft ties the rule
- * that uses a map to the protocol of the ports in it.
+ * <p>Ports have separate slot maps for each protocol, such as {@code published2_udp}, because nft
+ * restricts the rule that uses a map to the protocol of the ports in that map. Published ports
+ * support only IPv4.
  *
- * <p>The table keeps to what nftables 1.0.2 takes. That has {@code port} as a keyword, and no
- * {@code numgen} in a concatenation. So the slot is put into the priority of a connection's first
- * packet, where it is harmless. In the mark, it would match other programs' rules for policy
- * routing.
+ * <p>The table uses only features of nftables 1.0.2. That version reserves {@code port} as a
+ * keyword, and does not allow {@code numgen} in a concatenation. The slot number is therefore
+ * stored in the priority of a connection's first packet, where it is harmless. In the packet mark,
+ * it could match the policy routing rules of other programs.
  *
- * <p>Which slot a new connection gets is a matter of turns; those that exist are known to
- * connection tracking and stay where they are, but see {@link StaleFlows}. A counter belongs to a
- * rule, so each entry that takes turns has a chain of its own. Published ports are of IPv4 alone.
- * Immutable.
+ * <p>New connections get their slots by round robin, or at random if the endpoints have weights. A
+ * counter belongs to a rule, so each round-robin entry has its own chain. Connection tracking keeps
+ * existing connections on their endpoint, except for the UDP flows that {@link StaleFlows} moves.
  *
- * @param turns the rule that counts the turns of an entry, by the name of its chain
+ * @param turns the rule with the round-robin counter of each entry, keyed by the name of the
+ *     entry's chain
  */
 record NatTable(
     Family family, Map<String, Map<String, String>> elements, Map<String, String> turns) {
   static final String NAME = "swarm4j";
 
-  /** One in which no entry takes turns. */
+  /** Creates a table without round-robin chains. */
   NatTable(Family family, Map<String, Map<String, String>> elements) {
     this(family, elements, Map.of());
   }
 
-  /** An address family, by the words that nft has for it. */
+  /** An address family, with the keyword and the address type that nft uses for it. */
   enum Family {
     V4("ip", "ipv4_addr"),
     V6("ip6", "ipv6_addr");
@@ -71,27 +79,32 @@ record NatTable(
       return address.isV4() ? V4 : V6;
     }
 
-    /** Our table, by its full name. */
+    /**
+     * Returns the family and the name of the swarm's table as nft commands spell them, such as
+     * {@code ip swarm4j}.
+     */
     String table() {
       return word + " " + NAME;
     }
 
-    /** The command that adds a set, map, chain or rule to our table. */
+    /** Returns the nft command that adds a set, map, chain or rule to the swarm's table. */
     String add(String what, String name, String content) {
       return ("add " + what + " " + table() + " " + name + " " + content).strip();
     }
 
-    /** The commands that add a chain which filters packets at a hook. */
+    /** Returns the nft commands that add a filter chain with the given rules at a hook. */
     List<String> addFilter(String name, String hook, int priority, List<String> rules) {
       return addChain("filter", name, hook, priority, rules);
     }
 
-    /** The same for one that translates addresses. */
+    /** Returns the nft commands that add a NAT chain with the given rules at a hook. */
     List<String> addNat(String name, String hook, int priority, List<String> rules) {
       return addChain("nat", name, hook, priority, rules);
     }
 
-    /** The same for one of any type. */
+    /**
+     * Returns the nft commands that add a chain of the given type with the given rules at a hook.
+     */
     List<String> addChain(String kind, String name, String hook, int priority, List<String> rules) {
       String chain =
           "{ type " + kind + " hook " + hook + " priority " + priority + "; policy accept; }";
@@ -100,7 +113,10 @@ record NatTable(
       return commands;
     }
 
-    /** The command that adds or deletes elements; none for none. */
+    /**
+     * Returns the nft command that adds or deletes elements of a set or map, or an empty list if
+     * there are no elements.
+     */
     List<String> elements(String verb, String map, Collection<String> elements) {
       String list = "{ " + String.join(", ", elements) + " }";
       return elements.isEmpty()
@@ -108,32 +124,47 @@ record NatTable(
           : List.of(verb + " element " + table() + " " + map + " " + list);
     }
 
-    /** The commands that remove our table, whether it is there or not. */
+    /**
+     * Returns the nft commands that delete the swarm's table. They also succeed if the table does
+     * not exist.
+     */
     List<String> removal() {
       return List.of("add table " + table(), "delete table " + table());
     }
   }
 
-  /** The addresses on overlays that are at this node; of IPv4 alone. */
+  /**
+   * The name of the set of overlay addresses that are located on this node. Only the IPv4 table has
+   * this set.
+   */
   static final String HERE = "here";
 
   static final String SUBNETS = "subnets";
 
-  /** The node's own addresses on overlays. */
+  /** The name of the set of the node's own addresses on overlay networks. */
   static final String GATEWAYS = "gateways";
 
-  /** See {@link KernelConfig#called}. */
+  /**
+   * The name of the set of container ports to which programs of the host connect; see {@link
+   * KernelConfig#called}.
+   */
   static final String CALLED = "called";
 
-  /** Translations of the operator and the engine have the priorities -100 and 100, and go first. */
+  /**
+   * The offset that is added to the standard NAT priorities -100 and 100, so that the NAT rules of
+   * the operator and the Docker Engine run first.
+   */
   private static final int LATER = 10;
 
-  /** Pairs of an overlay's bridge and itself: nft cannot compare the two interfaces of a packet. */
+  /**
+   * The name of the set that pairs each overlay bridge with itself. It detects packets that stay on
+   * one bridge, because nft cannot compare a packet's input and output interfaces directly.
+   */
   private static final String WITHIN = "within";
 
   /**
-   * Keeps overlays apart from each other and from machines that route to their subnets. Replies,
-   * and what published ports lead to, come in.
+   * The forwarding rules that isolate overlay networks from each other, and from machines that have
+   * a route to their subnets. Replies and traffic to published ports are let in.
    */
   private static final List<String> ISOLATION =
       List.of(
@@ -143,25 +174,35 @@ record NatTable(
           "ct status dnat accept",
           "drop");
 
-  /** The swarm's name servers keep their port on overlays, though a service publishes it. */
+  /**
+   * The rule that exempts DNS queries to the node's overlay addresses from translation, so that
+   * they reach the swarm's DNS server even if a service publishes port 53.
+   */
   private static final String NAMES =
       "ip daddr @" + GATEWAYS + " meta l4proto { tcp, udp } th dport 53 accept";
 
   private static final String LOOPBACK = "127.0.0.0/8";
 
   /**
-   * The bridges route loopback addresses, for the host's own calls of published ports. Tasks must
-   * not reach the host's programs by that way.
+   * The rules that drop packets with loopback addresses from overlay bridges. The bridges route
+   * loopback addresses so that the host can connect to its own published ports, and tasks must not
+   * use this to reach programs of the host.
    */
   private static final List<String> NO_LOOPBACK =
       List.of(
           "iifname \"s4jb*\" ip daddr " + LOOPBACK + " drop",
           "iifname \"s4jb*\" ip saddr " + LOOPBACK + " drop");
 
-  /** A published port led to a task: if elsewhere, its replies have to come back through here. */
+  /**
+   * Matches packets that a published port has forwarded to a task. If the task runs on another
+   * node, such packets must be masqueraded, so that the replies return through this node.
+   */
   static final String FROM_MESH = "ct status dnat oifname \"s4jb*\"";
 
-  /** A task talks to an external host, which does not know the way to an overlay. */
+  /**
+   * The rule that masquerades packets from a task to an external host, which has no route back to
+   * the overlay network.
+   */
   private static final String LEAVES =
       " saddr @"
           + SUBNETS
@@ -170,15 +211,19 @@ record NatTable(
           + " fib saddr type != local masquerade";
 
   /**
-   * Marks the maps of entries with weights, as in {@code vip100random}. Their slot is drawn: by
-   * turns, an endpoint would get its whole share in a row.
+   * The suffix in the names of maps for weighted entries, as in {@code vip100random}. These entries
+   * choose a slot at random, because round robin would give an endpoint its whole share of
+   * connections in a row.
    */
   private static final String RANDOM = "random";
 
-  /** Virtual addresses without a backend. */
+  /** The name of the set of virtual addresses that have no backend. */
   private static final String UNSERVED = "unserved";
 
-  /** A kind of entries: how it is keyed, and how a packet is translated by it. */
+  /**
+   * A kind of entry in the table, which determines the lookup key and how a matching packet is
+   * translated.
+   */
   enum Kind {
     VIP("vip"),
     PORT("published"),
@@ -190,7 +235,7 @@ record NatTable(
       this.map = map;
     }
 
-    /** What a packet is looked up by. */
+    /** Returns the nft expression for the packet fields that form the lookup key. */
     String key(Family family) {
       return switch (this) {
         case VIP -> family.word + " daddr";
@@ -220,7 +265,10 @@ record NatTable(
     }
   }
 
-  /** A host's table: published ports, overlays, and whose source address has to be replaced. */
+  /**
+   * Returns the host's IPv4 table, which contains the published ports, the overlay networks, and
+   * the addresses that decide which packets are masqueraded.
+   */
   static NatTable ofHost(KernelConfig config) {
     Elements found = new Elements(Family.V4);
     for (PublishedPort port : config.published()) {
@@ -243,7 +291,10 @@ record NatTable(
     return found.table();
   }
 
-  /** A host's table of IPv6: the overlays that have such addresses; empty if none has. */
+  /**
+   * Returns the host's IPv6 table, which contains the overlay networks that have IPv6 addresses.
+   * The table is empty if there are none.
+   */
   static NatTable ofHostIpv6(KernelConfig config) {
     Elements found = new Elements(Family.V6);
     for (Overlay overlay : config.overlays()) {
@@ -255,7 +306,7 @@ record NatTable(
     return found.table();
   }
 
-  /** A task's table: virtual addresses of the family. */
+  /** Returns a task's table, which contains the virtual addresses of the given address family. */
   static NatTable ofTask(Family family, List<VirtualService> services) {
     Elements found = new Elements(family);
     for (VirtualService service : services) {
@@ -275,13 +326,15 @@ record NatTable(
     return elements.isEmpty();
   }
 
-  /** Whether it has a virtual address, be it served or not. */
+  /** Returns whether the table contains the virtual address, with or without backends. */
   boolean hasVirtual(String address) {
     return elements.getOrDefault(Kind.VIP.map, Map.of()).containsKey(address)
         || elements.getOrDefault(UNSERVED, Map.of()).containsKey(address);
   }
 
-  /** Gives key and endpoint of each slot of a kind of entries. */
+  /**
+   * Passes the key and the endpoint of each slot of the given kind of entries to {@code action}.
+   */
   void forEachSlot(Kind kind, BiConsumer<String, String> action) {
     elements.forEach(
         (map, slots) -> {
@@ -291,7 +344,10 @@ record NatTable(
         });
   }
 
-  /** A slot as nft lists a priority; from 1, because it lists 0 as {@code none}. */
+  /**
+   * Formats a slot number as nft lists a packet priority. The values start at 1, because nft lists
+   * 0 as {@code none}.
+   */
   private static String priority(int slot) {
     return "0:" + Integer.toHexString(slot + 1);
   }
@@ -300,12 +356,12 @@ record NatTable(
     return "meta priority set numgen " + choice + " offset 1 ";
   }
 
-  /** Protocol and number of a port, as nft lists them. */
+  /** Returns the protocol and number of a port as a map key, formatted as nft lists it. */
   static String key(PublishedPort port) {
     return protocol(port.protocol()) + " . " + port.port();
   }
 
-  /** By number, as nft lists it. */
+  /** Returns the IP protocol number, which is how nft lists a protocol. */
   private static String protocol(Protocol protocol) {
     return switch (protocol) {
       case TCP -> "6";
@@ -314,7 +370,7 @@ record NatTable(
     };
   }
 
-  /** Collects elements by map. */
+  /** A builder that collects the elements of each set and map of a table. */
   private static final class Elements {
     final Family family;
     final Map<String, Map<String, String>> byMap = new TreeMap<>();
@@ -373,7 +429,11 @@ record NatTable(
     }
   }
 
-  /** The commands that make this table from nothing, or from whatever is there under its name. */
+  /**
+   * Returns the nft commands that create this table, replacing any existing table of the same name.
+   *
+   * @param host true for the table of the host, false for the table of a task
+   */
   List<String> create(boolean host) {
     List<String> commands = new ArrayList<>(family.removal());
     commands.add(
@@ -418,7 +478,8 @@ record NatTable(
     String bound = Kind.BOUND.key(family) + " vmap @" + Kind.BOUND.map;
     String port = Kind.PORT.key(family) + " vmap @" + Kind.PORT.map;
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
-    String ofScope = "iifname \"s4jb*\" " + Steering.MARKED + " " + port; // see IsolationTable
+    // IsolationTable marks the connections from named scopes to published ports on any node.
+    String ofScope = "iifname \"s4jb*\" " + Steering.MARKED + " " + port;
     createHook(
         "prerouting",
         -100 + LATER,
@@ -436,7 +497,10 @@ record NatTable(
     commands.addAll(family.addNat(hook, hook, priority, rules));
   }
 
-  /** Else a client would wait for a host to claim the address. */
+  /**
+   * Adds the rule that rejects packets to virtual addresses without a backend. Otherwise a client
+   * would wait for some host to answer for the address.
+   */
   private void createRefusal(List<String> commands) {
     add("set", UNSERVED, " { type " + family.type + "; }", commands);
     String reject = family.word + " daddr @" + UNSERVED + " reject";
@@ -447,13 +511,16 @@ record NatTable(
     add("map", kind.map, " { type " + kind.keyType(family) + " : verdict; }", commands);
   }
 
-  /** The map and the chain for one number of slots, if {@code map} is the name of such a one. */
+  /**
+   * Adds the commands that create a slot map and the chain that uses it. Does nothing if {@code
+   * map} is not the name of a slot map.
+   */
   private void createSlots(String map, List<String> commands) {
     for (Kind kind : Kind.values()) {
       if (kind.hasSlotsIn(map)) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
         String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
-        String slot = ""; // set by the entry's own chain
+        String slot = ""; // By default, the entry's round-robin chain has already set the slot.
         if (rest[0].endsWith(RANDOM)) {
           slot = nextSlot("random mod " + rest[0].replace(RANDOM, ""));
         } else if (rest[0].equals("1")) {
@@ -469,15 +536,16 @@ record NatTable(
     }
   }
 
-  /** Makes a chain, or empties the one that is there. */
+  /** Adds the commands that create a chain, or flush it if it already exists. */
   private void emptyChain(String name, List<String> commands) {
     add("chain", name, "", commands);
     commands.add("flush chain " + family.table() + " " + name);
   }
 
   /**
-   * A chain that is out of use stays, empty, for the next entry with its key: older kernels refuse
-   * to delete it together with the element that leads to it.
+   * Adds the commands that update the round-robin chains. An unused chain is flushed but kept for
+   * the next entry with the same key, because older kernels refuse to delete a chain together with
+   * the element that refers to it.
    */
   private void changeTurns(NatTable next, List<String> commands) {
     next.turns.forEach(
@@ -498,7 +566,10 @@ record NatTable(
     commands.add(family.add(what, name, content.strip()));
   }
 
-  /** The commands that turn this table into another, in an order in which each can be done. */
+  /**
+   * Returns the nft commands that turn this table into {@code next}, ordered so that each command
+   * refers only to objects that exist.
+   */
   List<String> changesTo(NatTable next) {
     List<String> made = new ArrayList<>();
     List<String> removed = new ArrayList<>();

@@ -7,27 +7,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network namespace of this machine.
+ * A network namespace on this machine.
  *
- * @param path the file that stands for it; empty for that of this process
- * @param identity what the file, a link, leads to as long as it stands for this namespace; empty if
- *     it never stands for another
+ * @param path the file that represents the namespace; empty for the namespace of this process
+ * @param identity the target that the symbolic link {@code path} has while it still refers to this
+ *     namespace; empty if the file can never refer to another namespace
  */
 public record NetworkNamespace(String path, String identity) {
-  /** The namespace of this process. */
+  /** The network namespace of this process. */
   public static final NetworkNamespace OWN = new NetworkNamespace("");
 
-  /** One whose file never stands for another. */
+  /** Creates an instance for a file that never refers to another namespace. */
   public NetworkNamespace(String path) {
     this(path, "");
   }
 
-  /** One that was made with {@code ip netns add}. */
+  /** Returns the namespace that {@code ip netns add} created under the given name. */
   public static NetworkNamespace named(String name) {
     return new NetworkNamespace("/run/netns/" + name);
   }
 
-  /** That of a process, whose number may be another's once it has ended. */
+  /**
+   * Returns the network namespace of a process. The result records the namespace's identity,
+   * because the process id may be reused after the process exits.
+   */
   public static NetworkNamespace ofProcess(long pid) {
     String path = "/proc/" + pid + "/ns/net";
     return new NetworkNamespace(path, identity(path));
@@ -41,14 +44,14 @@ public record NetworkNamespace(String path, String identity) {
     }
   }
 
-  /** Whether its file stands for it still. */
+  /** Returns whether the file still exists and still refers to this namespace. */
   boolean exists() {
     return identity.isEmpty()
         ? Files.exists(Path.of(path))
         : !identity.equals("none") && identity.equals(identity(path));
   }
 
-  /** Whether both are there, and are not the same. */
+  /** Returns whether both namespaces exist and are different. */
   boolean differsFrom(NetworkNamespace other) {
     try {
       return exists() && !Files.isSameFile(file(), other.file());
@@ -61,7 +64,7 @@ public record NetworkNamespace(String path, String identity) {
     return Path.of(path.isEmpty() ? "/proc/self/ns/net" : path);
   }
 
-  /** The command line that runs a program in this namespace. */
+  /** Returns the command line that runs a program in this namespace. */
   List<String> command(String... program) {
     List<String> command = new ArrayList<>();
     if (!path.isEmpty()) {

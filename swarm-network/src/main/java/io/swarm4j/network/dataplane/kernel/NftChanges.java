@@ -2,14 +2,17 @@ package io.swarm4j.network.dataplane.kernel;
 
 import java.util.List;
 
-/** Changes nftables in one namespace. Blocks; not thread-safe. */
+/**
+ * Applies changes to nftables in one network namespace. Implementations block and are not
+ * thread-safe.
+ */
 interface NftChanges extends AutoCloseable {
 
   /**
-   * Makes changes, all or none.
+   * Applies nft commands as one atomic transaction.
    *
-   * @param commands nft commands, one after the other
-   * @throws KernelException if they are refused, or nft is not there
+   * @param commands the nft commands, in order
+   * @throws KernelException if the commands are rejected, or nft is not installed
    */
   void apply(List<String> commands);
 

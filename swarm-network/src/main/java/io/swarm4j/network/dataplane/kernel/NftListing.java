@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@code nft -n list table} writes. */
+/** Parses the output of {@code nft -n list table}. */
 final class NftListing {
   private static final Pattern SET = Pattern.compile("\\s*(?:set|map) (\\S+) \\{");
   private static final String ELEMENTS = "elements = {";
@@ -14,9 +14,10 @@ final class NftListing {
   private NftListing() {}
 
   /**
-   * The elements of all sets and maps, by set or map.
+   * Returns the elements of all sets and maps in a listing, keyed by the name of the set or map.
+   * The elements of a set have empty values.
    *
-   * @param listing null if there is no such table
+   * @param listing the output of nft; null if the table does not exist
    */
   static Map<String, Map<String, String>> read(@Nullable String listing) {
     Map<String, Map<String, String>> found = new TreeMap<>();

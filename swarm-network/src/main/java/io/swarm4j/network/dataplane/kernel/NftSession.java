@@ -9,21 +9,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A long-lived nft process in one namespace, which spares each small change the start of a process.
- * Blocks; not thread-safe.
+ * A long-lived interactive nft process in one network namespace, which avoids starting a new
+ * process for each small change. All methods block, and this class is not thread-safe.
  */
 final class NftSession implements NftChanges {
   private static final Logger log = LoggerFactory.getLogger(NftSession.class);
 
-  /** Asks for something known, whose answer marks the end of what was said before. */
+  /**
+   * A harmless nft command that is sent after each change. Its known answer marks the end of the
+   * change's output.
+   */
   private static final String MARK = "describe tcp dport\n";
 
   private static final String MARKED = "payload expression";
 
-  /** Begins each error. All else is no error: GNU readline prints prompts and echoes the input. */
+  /**
+   * The text that marks an error in nft's output. Other output is not an error, because GNU
+   * readline prints prompts and echoes the input.
+   */
   private static final String ERROR = "Error:";
 
-  /** GNU readline redraws the line for each character, in quadratic time. */
+  /**
+   * The longest change that is sent to the interactive process. GNU readline redraws the line for
+   * each character, which takes quadratic time.
+   */
   private static final int MAX_LINE_LENGTH = 4000;
 
   private final List<String> command;
@@ -33,10 +42,11 @@ final class NftSession implements NftChanges {
   private @Nullable Subprocess process;
 
   /**
-   * Starts nothing yet.
+   * Creates a session, which starts its process only when the first change is applied.
    *
-   * @param command starts nft in its interactive mode
-   * @param batch for large changes, and for an nft that is built without that mode
+   * @param command the command line that starts nft in interactive mode
+   * @param batch the fallback for large changes, and for an nft that was built without interactive
+   *     mode
    */
   NftSession(List<String> command, Duration patience, NftChanges batch) {
     this.command = command;
@@ -67,7 +77,10 @@ final class NftSession implements NftChanges {
     }
   }
 
-  /** The running process; null if nft has no interactive mode. */
+  /**
+   * Returns the running nft process, starting it if necessary. Returns null if nft has no
+   * interactive mode.
+   */
   private @Nullable Subprocess open() {
     if (interactive && (process == null || !process.isAlive())) {
       process = ProcessCommands.start(command);

@@ -9,22 +9,26 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The bridges and VXLAN devices of a node, with the entries that tell where each address is.
+ * Builds the commands that configure a node's bridges and VXLAN devices, including the entries that
+ * map each remote address to its node.
  *
- * <p>The VXLAN device learns nothing and floods nothing: it answers who has an address of another
- * node, and sends to the one node that has it. The link-layer address of an endpoint on an overlay
- * follows from the address, so it need not be announced.
+ * <p>The VXLAN device neither learns nor floods. It answers address resolution requests for remote
+ * addresses itself, and sends each packet only to the node that has the address. An endpoint's MAC
+ * address is derived from its IP address, so it does not have to be announced.
  */
 final class OverlayDevices {
-  /** What VXLAN over IPv4 adds to each packet, in bytes. */
+  /** The number of bytes that VXLAN over IPv4 adds to each packet. */
   static final int OVERHEAD = 50;
 
-  /** {@link HostRouting} makes the route to the subnet, in another table. */
+  /**
+   * The flag that suppresses the automatic route to a bridge's subnet. {@link HostRouting} adds
+   * that route to a separate routing table instead.
+   */
   private static final String NO_ROUTE = " noprefixroute";
 
   private OverlayDevices() {}
 
-  /** The link-layer address of the holder of {@code ip} on an overlay. */
+  /** Returns the MAC address of the overlay endpoint that has the IPv4 address {@code ip}. */
   static String linkAddress(Ip ip) {
     long bits = ip.lo();
     return String.format(
@@ -36,33 +40,41 @@ final class OverlayDevices {
         bits & 0xff);
   }
 
-  /** Whose link-layer address that is. */
+  /** Returns the IPv4 address from which an overlay MAC address was derived. */
   static Ip holder(String linkAddress) {
     return Ip.v4((int) Long.parseLong(linkAddress.replace(":", "").substring(4), 16));
   }
 
-  /** The address of an overlay's bridge, with the length of its prefix. */
+  /** Returns the IPv4 address of an overlay's bridge, with its prefix length. */
   static String address(Overlay overlay) {
     return overlay.address() + "/" + overlay.subnet().prefix();
   }
 
-  /** The same of IPv6; empty if it has none. */
+  /**
+   * Returns the IPv6 address of an overlay's bridge with its prefix length, or an empty string if
+   * the overlay has no IPv6.
+   */
   static String ipv6(Overlay overlay) {
     return overlay.ipv6() == null ? "" : overlay.ipv6().toString();
   }
 
-  /** Whether a bridge has the addresses that it shall have; of IPv6 it may have others, too. */
+  /**
+   * Returns whether a bridge has the overlay's addresses. Additional IPv6 addresses are ignored.
+   */
   static boolean isPlaced(Link bridge, Overlay overlay) {
     return bridge.address().equals(address(overlay)) && ipv6(bridge, overlay).equals(ipv6(overlay));
   }
 
-  /** The IPv6 address that it shall have, if a bridge has it; else empty. */
+  /**
+   * Returns the overlay's IPv6 address if the bridge has that address, and an empty string
+   * otherwise.
+   */
   static String ipv6(Link bridge, Overlay overlay) {
     String wanted = ipv6(overlay);
     return bridge.addresses().contains(wanted) ? wanted : "";
   }
 
-  /** The {@code ip} commands that make an overlay's bridge, without its IPv6 address. */
+  /** Returns the {@code ip} commands that create an overlay's bridge, without its IPv6 address. */
   static List<String> createBridge(Overlay overlay, int mtu) {
     String bridge = overlay.bridge();
     return List.of(
@@ -71,7 +83,10 @@ final class OverlayDevices {
         "link set " + bridge + " mtu " + mtu + " up");
   }
 
-  /** The {@code ip} commands that give an overlay's bridge the IPv4 address that it shall have. */
+  /**
+   * Returns the {@code ip} commands that replace the addresses of an existing bridge with the
+   * overlay's IPv4 address and MAC address.
+   */
   static List<String> move(Overlay overlay) {
     String bridge = overlay.bridge();
     return List.of(
@@ -80,21 +95,28 @@ final class OverlayDevices {
         "addr add " + address(overlay) + " dev " + bridge + NO_ROUTE);
   }
 
-  /** After a reboot an engine makes the bridges of its networks, with random ones. */
+  /**
+   * Returns the {@code ip} command that sets the MAC address of an overlay's bridge. After a
+   * reboot, the Docker Engine recreates the bridges of its networks with random MAC addresses.
+   */
   static String setLinkAddress(Overlay overlay) {
     return "link set " + overlay.bridge() + " address " + linkAddress(overlay.address());
   }
 
-  /** The {@code ip} commands that give an overlay's bridge its IPv6 address, for use at once. */
+  /**
+   * Returns the {@code ip} commands that add the IPv6 address to an overlay's bridge. Duplicate
+   * address detection is skipped, so the address is usable immediately.
+   */
   static List<String> addIpv6(Overlay overlay) {
     return List.of(
         "addr replace " + ipv6(overlay) + " dev " + overlay.bridge() + " nodad" + NO_ROUTE);
   }
 
   /**
-   * The {@code ip} commands that make an overlay's VXLAN device, on its bridge.
+   * Returns the {@code ip} commands that create an overlay's VXLAN device and attach it to the
+   * bridge.
    *
-   * @param node the node's address on the network between the nodes
+   * @param node the node's address on the network that connects the nodes
    */
   static List<String> createVxlan(Overlay overlay, Ip node, int port, int mtu) {
     String vxlan = overlay.vxlan();
@@ -110,28 +132,38 @@ final class OverlayDevices {
             + " dstport "
             + port
             + " nolearning proxy"
-            + (overlay.encrypted() ? " noudpcsum" : ""), // no translation can correct it within ESP
+            // Encrypted networks omit the UDP checksum, because NAT cannot correct it inside ESP.
+            + (overlay.encrypted() ? " noudpcsum" : ""),
         "link set " + vxlan + " master " + overlay.bridge() + " up");
   }
 
-  /** The {@code ip} commands that make one of two devices which are there, and may be apart. */
+  /**
+   * Returns the {@code ip} commands that attach an existing VXLAN device to its existing bridge,
+   * and bring both up.
+   */
   static List<String> join(Overlay overlay) {
     return List.of(
         "link set " + overlay.bridge() + " up",
         "link set " + overlay.vxlan() + " master " + overlay.bridge() + " up");
   }
 
-  /** The {@code ip} commands that remove an overlay's devices. */
+  /** Returns the {@code ip} commands that remove an overlay's devices. */
   static List<String> remove(Overlay overlay) {
     return List.of("link del " + overlay.vxlan(), "link del " + overlay.bridge());
   }
 
-  /** The commands of {@code ip} and of {@code bridge} that lead from one list to another. */
+  /**
+   * The {@code ip} and {@code bridge} commands that update the neighbor and forwarding entries of a
+   * VXLAN device.
+   */
   record Entries(List<String> ip, List<String> bridge) {}
 
   /**
-   * Both lists are in the order of their addresses. An endpoint with an IPv6 address has one of
-   * IPv4, too, and with it the entry that tells at which node its link-layer address is.
+   * Returns the commands that change a VXLAN device's entries from {@code before} to the overlay's
+   * remote endpoints. Both lists must be sorted by address.
+   *
+   * <p>Only IPv4 addresses get a forwarding entry. Every endpoint with an IPv6 address also has an
+   * IPv4 address with the same MAC address.
    */
   static Entries changes(List<Remote> before, Overlay overlay) {
     String vxlan = overlay.vxlan();
@@ -173,19 +205,28 @@ final class OverlayDevices {
   }
 
   /**
-   * The bridge has learned that an address is behind the VXLAN device, if anything came from there.
-   * Were that to stay, a task of this node that gets the address next would hear nothing from other
-   * nodes for five minutes, unless it spoke first. Only an entry that is there can be deleted.
+   * Returns the {@code bridge} commands that remove the forwarding entries of a remote address from
+   * both the VXLAN device and the bridge.
+   *
+   * <p>The bridge may have learned that the address is behind the VXLAN device. If that entry
+   * stayed, a local task that gets the address next would receive nothing from other nodes for five
+   * minutes, unless it sent first. The entry is replaced before it is deleted, because deleting a
+   * missing entry fails.
    */
   private static List<String> forget(Ip gone, Overlay overlay) {
     String entry = linkAddress(gone) + " dev " + overlay.vxlan();
     if (gone.equals(overlay.address())) {
-      return List.of("fdb del " + entry); // the bridge's entry is that for itself by now
+      // The address now belongs to the bridge itself, so the bridge's entry must stay.
+      return List.of("fdb del " + entry);
     }
     return List.of("fdb replace " + entry + " master static", "fdb del " + entry + " self master");
   }
 
-  /** Which of two lists has the lower address next; below 0 for the first, 0 for both. */
+  /**
+   * Compares the next addresses of two sorted lists during a merge. Returns a negative number if
+   * {@code before} comes first, a positive number if {@code after} comes first, and 0 if the
+   * addresses are equal.
+   */
   private static int order(int b, List<Remote> before, int a, List<Remote> after) {
     if (b == before.size() || a == after.size()) {
       return b == before.size() ? 1 : -1;

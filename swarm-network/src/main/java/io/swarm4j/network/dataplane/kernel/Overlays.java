@@ -23,8 +23,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The overlays that a node's tasks use, and who is on them, kept network by network: what a change
- * does not concern stays the same object. Not thread-safe.
+ * Computes the overlay networks of one node and their remote endpoints. Results are cached per
+ * network, so a network that a change does not affect keeps the same object. This class is not
+ * thread-safe.
  */
 final class Overlays {
   private final NodeId node;
@@ -32,17 +33,20 @@ final class Overlays {
   private final Map<NetworkId, Part> parts = new HashMap<>();
   private @Nullable Set<Ip> here;
 
-  /** An overlay, and the IPv4 addresses on it that are at this node. */
+  /** An overlay network together with its IPv4 addresses that are located on this node. */
   private record Part(Overlay overlay, Set<Ip> here) {}
 
-  /** What of a node is of importance to others: where it is. */
+  /**
+   * The properties of a node that affect the overlay networks of other nodes: its data path address
+   * and its overlay addresses.
+   */
   private record Place(String address, List<Attachment> attachments) {
     static @Nullable Place of(@Nullable StoreObject object) {
       return object instanceof Node node ? new Place(dataPath(node), node.attachments()) : null;
     }
   }
 
-  /** What of a network its overlays depend on. */
+  /** The properties of a network whose change invalidates the cached overlay. */
   private record Range(int vni, List<IpPool> pools) {
     static @Nullable Range of(@Nullable StoreObject object) {
       return object instanceof Network network ? new Range(network.vni(), network.pools()) : null;
@@ -63,7 +67,10 @@ final class Overlays {
     here = null;
   }
 
-  /** Follows the state; whether anything can be other than before. */
+  /**
+   * Invalidates the cached overlays that the changes affect, and returns whether this node's
+   * overlays may have changed.
+   */
   boolean apply(List<Change> changes, State state) {
     boolean changed = false;
     for (NetworkId touched : locations.apply(changes)) {
@@ -81,7 +88,7 @@ final class Overlays {
     return changed;
   }
 
-  /** Whether it is of any importance here. */
+  /** Removes a network from the cache, and returns whether this node uses or used that network. */
   private boolean forget(NetworkId network, State state) {
     boolean known = parts.remove(network) != null;
     if (known) {
@@ -95,7 +102,7 @@ final class Overlays {
     return own == null ? List.of() : own.attachments();
   }
 
-  /** All of them. */
+  /** Returns all overlay networks on which this node has an IPv4 address. */
   List<Overlay> all(State state) {
     List<Overlay> all = new ArrayList<>();
     for (Attachment own : attachments(state)) {
@@ -129,7 +136,10 @@ final class Overlays {
         .orElseThrow(() -> new IllegalStateException(own + " is not of " + network.name()));
   }
 
-  /** The IPv4 addresses on them that are at this node; after {@link #all}. */
+  /**
+   * Returns the IPv4 overlay addresses that are located on this node. {@link #all} must have been
+   * called since the last change.
+   */
   Set<Ip> here() {
     Set<Ip> known = here;
     if (known == null) {
