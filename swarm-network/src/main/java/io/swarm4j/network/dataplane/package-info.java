@@ -1,7 +1,9 @@
 /**
- * What carries the traffic between tasks, and what it needs of the machine.
+ * The user-space data plane, which carries the traffic of tasks through the JVM, and the local
+ * addresses that it needs. The package also has the result types that both data planes share.
  *
- * <p>Programs do not need this package: a swarm sets up its data plane by itself.
+ * <p>Start reading at {@link io.swarm4j.network.dataplane.UserSpacePlane}. Applications do not need
+ * this package, because a swarm sets up its data plane automatically.
  */
 @NullMarked
 package io.swarm4j.network.dataplane;

@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
 public final class AddressBook extends AddressHolders {
 
   /**
-   * Whose an address is.
+   * The owner of an address.
    *
-   * @param holder a task, or a service for its virtual address
-   * @param networks all networks that the holder is attached to
+   * @param holder the id of a task, or of a service if the address is a virtual address
+   * @param networks all networks to which the owner is attached
    */
   public record Entry(Id holder, List<NetworkId> networks) {}
 
-  /** See {@link AddressHolders#holderOf}. */
+  /**
+   * Returns the owner of an address, or null if it has none. This is the former form of {@link
+   * AddressHolders#holderOf}.
+   */
   public @Nullable Entry find(Ip address) {
     Holder holder = holderOf(address);
     return holder == null ? null : new Entry(holder.id(), holder.networks());

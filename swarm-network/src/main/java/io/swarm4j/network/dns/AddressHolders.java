@@ -17,37 +17,38 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has which address, kept in step with a swarm's state; so a name server knows who asks, and
- * whom an address belongs to.
+ * Maps each address to the task or service that owns it, and follows the changes of the swarm's
+ * state. The DNS server uses this map to identify clients and to answer reverse lookups.
  *
- * <p>One thread writes, any may read.
+ * <p>Only one thread may update an instance, but any thread may read it.
  */
 public class AddressHolders {
   private final Map<Ip, Holder> holders = new ConcurrentHashMap<>();
 
   /**
-   * Whose an address is.
+   * The owner of an address.
    *
-   * @param id a task, or a service for its virtual address
-   * @param networks all networks that it is attached to
+   * @param id the id of a task, or of a service if the address is a virtual address
+   * @param networks all networks to which the owner is attached
    */
   public record Holder(Id id, List<NetworkId> networks) {}
 
-  /** The holder of an address; null if it has none. */
+  /** Returns the owner of an address, or null if it has none. */
   public @Nullable Holder holderOf(Ip address) {
     return holders.get(address);
   }
 
-  /** Starts afresh. */
+  /** Discards all entries and rebuilds them from the state. */
   public void reset(State state) {
     holders.clear();
     state.services().forEach(this::add);
     state.tasks().forEach(this::add);
   }
 
-  /** Follows the state. */
+  /** Updates the entries for changes of the state. */
   public void apply(List<Change> changes) {
-    // All that is given up goes first: an address may pass from one to the other at once.
+    // Remove all released addresses first, because an address may pass to a new owner in the same
+    // commit.
     changes.forEach(change -> remove(change.before(), change.after()));
     changes.forEach(change -> add(change.after()));
   }

@@ -3,12 +3,13 @@ package io.swarm4j.network.dns;
 import java.util.List;
 
 /**
- * What is the same in all replies to the same question: everything but header and question.
+ * The part of a DNS reply that is the same for every query with the same question, which is
+ * everything except the header and the question section.
  *
- * @param code response code
- * @param records records of the answer section; each reply begins with another one
- * @param authority records of the authority section
- * @param additional records of the additional section, dropped where there is no room for them
+ * @param code the response code
+ * @param records the records of the answer section, whose order rotates from reply to reply
+ * @param authority the records of the authority section
+ * @param additional the records of the additional section, which are dropped if they do not fit
  */
 record Answer(int code, byte[][] records, byte[][] authority, byte[][] additional) {
   private static final byte[][] NONE = {};
@@ -22,7 +23,10 @@ record Answer(int code, byte[][] records, byte[][] authority, byte[][] additiona
         Wire.NO_ERROR, records.toArray(byte[][]::new), NONE, additional.toArray(byte[][]::new));
   }
 
-  /** There is no such name ({@link Wire#NAME_ERROR}), or nothing of that type. */
+  /**
+   * Returns a negative answer. The code is {@link Wire#NAME_ERROR} if the name does not exist, or
+   * {@link Wire#NO_ERROR} if the name has no records of the requested type.
+   */
   static Answer nothing(int code, int ttl) {
     return new Answer(code, NONE, new byte[][] {Wire.startOfAuthority(ttl)}, NONE);
   }

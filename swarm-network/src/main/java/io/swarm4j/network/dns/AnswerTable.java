@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers by question, found by the bytes of a query. Bounded: a full table is emptied. Not
- * thread-safe.
+ * A cache of DNS answers, keyed by the bytes of the question. The cache is emptied when it is full.
+ * This class is not thread-safe.
  */
 final class AnswerTable {
   private static final int MAX_COUNT = 1 << 16;
@@ -15,13 +15,13 @@ final class AnswerTable {
 
   private record Entry(byte[] key, int hash, long revision, Answer answer) {}
 
-  /** The answer that was put in for this key and revision; null if there is none. */
+  /** Returns the answer that was stored for this key and revision, or null if there is none. */
   @Nullable Answer get(byte[] key, int length, long revision) {
     Entry entry = slots[slot(key, length, hash(key, length))];
     return entry != null && entry.revision == revision ? entry.answer : null;
   }
 
-  /** Takes the place of what was put in for this key before, whatever its revision. */
+  /** Stores an answer, replacing any earlier answer for this key regardless of its revision. */
   void put(byte[] key, int length, long revision, Answer answer) {
     if (size == MAX_COUNT) {
       slots = new Entry[slots.length];

@@ -7,31 +7,42 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What a data plane knows of those who ask its name server. Thread-safe; does not block. */
+/**
+ * Gives the DNS server the data plane's information about its clients. Implementations must be
+ * thread-safe and must not block.
+ */
 public interface Askers {
 
   /**
-   * Whether a client has name servers of its own after this one. Its questions for names that are
-   * none of the swarm's are refused, so that it asks them.
+   * Returns whether a client has its own DNS servers configured after this server. Its queries for
+   * names outside the swarm are then refused, so that it falls back to those servers.
    */
   boolean hasOwnServers(Holder asker);
 
   /**
-   * What holds for a container that was connected to networks after its creation.
+   * The DNS view of a container that was connected to networks after its creation.
    *
-   * @param networks all of the swarm that it is on, whichever address it asks from
-   * @param resolver answers the names that are none of the swarm's; null if there is no special one
+   * @param networks all swarm networks of the container, regardless of the address from which it
+   *     sends a query
+   * @param resolver the resolver for names outside the swarm; null to use the usual upstream
+   *     servers
    */
   record Outlook(List<NetworkId> networks, @Nullable InetSocketAddress resolver) {
-    /** Copies the list. */
+    /** Creates an instance with an immutable copy of the list. */
     public Outlook {
       networks = List.copyOf(networks);
     }
   }
 
-  /** Null for a client that is on the networks of its task, and on no others. */
+  /**
+   * Returns the DNS view of a client's container, or null for an ordinary client that is only on
+   * the networks of its task.
+   */
   @Nullable Outlook outlook(Holder asker);
 
-  /** Completes, within seconds, once a client can use what it is told; answers wait for that. */
+  /**
+   * Returns a stage that completes once a client can connect to the addresses in an answer. The
+   * server delays its answers until then, so the stage must complete within a few seconds.
+   */
   CompletionStage<?> ready(Holder asker);
 }

@@ -28,28 +28,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds services and tasks by name, on the networks that the asker is attached to.
+ * Resolves the names of services and tasks to addresses, on the networks to which the client is
+ * attached. For a service named {@code customer}, the names are:
  *
  * <ul>
- *   <li>{@code customer}, or an alias of it: the service's virtual address; where it has none, the
- *       addresses of its running tasks;
- *   <li>{@code tasks.customer}: the addresses of its running tasks;
- *   <li>{@code canary.customer}: those of its running canaries, also if they get no share of the
- *       connections, and so are behind no other name of the service;
- *   <li>{@code stable.customer} and {@code next.customer}, for routers: those of its other running
- *       tasks, and those of its canaries. If one side has none, its name stands for the other, so a
- *       router with outdated weights loses no request;
- *   <li>{@code 2.customer}: that of the running task in slot 2; for a global service the slot is
- *       the node's id;
- *   <li>{@code customer.2.<task id>}: that of one running task;
- *   <li>the host name of tasks, such as {@code customer-2}: the addresses of those that run;
- *   <li>any of these with {@code .<network>} appended: on that network only.
+ *   <li>{@code customer}, or an alias: the service's virtual address, or the addresses of its
+ *       running tasks if it has no virtual address.
+ *   <li>{@code tasks.customer}: the addresses of the running tasks.
+ *   <li>{@code canary.customer}: the addresses of the running canary tasks. This includes canaries
+ *       that get no share of the traffic, which the service's name does not lead to.
+ *   <li>{@code stable.customer} and {@code next.customer}: the running tasks that are not canaries,
+ *       and the canaries. These names are for reverse proxies. If one group is empty, its name
+ *       resolves to the other group, so a proxy with outdated weights loses no request.
+ *   <li>{@code 2.customer}: the address of the running task in slot 2. For a global service, the
+ *       slot is the node's id.
+ *   <li>{@code customer.2.<task id>}: the address of one running task.
+ *   <li>A task's host name, such as {@code customer-2}: the addresses of the running tasks with
+ *       that host name.
+ *   <li>Any of these names followed by {@code .<network>}: the addresses on that network only.
  * </ul>
  *
- * <p>A task that is starting, unhealthy or about to be stopped is not found, unless its service
- * wants {@link MemberNames} otherwise. Nothing is found on the ingress network, which is for
- * routing only. Case does not matter; the first of the asker's networks that has an answer gives
- * it. Thread-safe, does not block.
+ * <p>A task that is starting, unhealthy or about to stop is not found, unless its service selects
+ * other {@link MemberNames}. The ingress network is only for routing and has no names. Names are
+ * case-insensitive, and the first of the client's networks that has an answer provides it.
+ *
+ * <p>This class is thread-safe and does not block, so lookups run on the caller's thread. It holds
+ * an index of the latest state, which is built on demand. Changes of the state therefore cost
+ * nothing, but the first lookup after a change may take longer.
  */
 public final class Discovery implements NameResolver {
   private static final String TASKS = "tasks.";
@@ -63,20 +68,21 @@ public final class Discovery implements NameResolver {
   private volatile @Nullable Snapshot last;
 
   /**
-   * Answers from what {@code states} has at the time of each question.
+   * Creates an instance that answers each lookup from the state that {@code states} supplies at
+   * that time.
    *
-   * @param states gives states that do not change, such as a store's newest view; called by any
-   *     thread
+   * @param states supplies immutable states, such as a store's newest view; it may be called from
+   *     any thread
    */
   public Discovery(Supplier<? extends State> states) {
     this(states, address -> true);
   }
 
   /**
-   * The same where the data plane does not hold every address that the state gives out.
+   * Creates an instance for a data plane that serves only some of the allocated addresses.
    *
-   * @param held whether it holds one; no name stands for any other, which may belong to a host
-   *     outside of the swarm
+   * @param held tests whether the data plane serves an address. Other allocated addresses are never
+   *     returned, because they may belong to a host outside the swarm
    */
   public Discovery(Supplier<? extends State> states, Predicate<Ip> held) {
     this(states, held, false);
@@ -89,14 +95,14 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * One that knows only the services of scopes, as {@code <service>.<scope>} on the ingress
-   * network, where IPv4 alone leads to them.
+   * Returns a variant for router services. It resolves only the services of named scopes, as {@code
+   * <service>.<scope>}, to their IPv4 addresses on the ingress network.
    */
   Discovery forRouters() {
     return new Discovery(states, held.and(Ip::isV4), true);
   }
 
-  /** A state, with what was found out about it so far. */
+  /** A state together with its name index and the lookup results that have been cached for it. */
   private record Snapshot(
       State state,
       NameIndex names,
@@ -126,7 +132,7 @@ public final class Discovery implements NameResolver {
     return find(name, networks).addresses();
   }
 
-  /** Whether an asker on these networks belongs to a named scope. */
+  /** Returns whether any of the client's networks belongs to a named scope. */
   boolean isOfScope(List<NetworkId> networks) {
     State state = state();
     return networks.stream()
@@ -134,17 +140,19 @@ public final class Discovery implements NameResolver {
         .anyMatch(network -> network != null && !network.scope().isEmpty());
   }
 
-  /** The state that is asked now. */
+  /** Returns the current state from which lookups are answered. */
   State state() {
     return states.get();
   }
 
   /**
-   * What a name means.
+   * The result of a name lookup.
    *
-   * @param known whether it is a name of the swarm, as seen from the asker's networks
-   * @param virtual whether the addresses are those of services, which stay as tasks change
-   * @param addresses without duplicates; empty for a service without a backend now
+   * @param known whether the name exists in the swarm, as seen from the client's networks
+   * @param virtual whether the addresses are virtual addresses of services, which stay the same
+   *     when tasks change
+   * @param addresses the addresses, without duplicates; empty if the name exists but currently has
+   *     no address, such as when no task is running
    */
   public record Found(boolean known, boolean virtual, List<Ip> addresses) {
     static final Found NOTHING = new Found(false, false, List.of());
@@ -155,9 +163,9 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * What a name means, as seen from {@code networks}.
+   * Looks up a name as a client on the given networks sees it.
    *
-   * @param networks the networks that the asker is attached to
+   * @param networks the networks to which the client is attached
    */
   public Found find(String name, List<NetworkId> networks) {
     Snapshot snapshot = snapshot();
@@ -227,7 +235,10 @@ public final class Discovery implements NameResolver {
     return new Found(true, virtual, List.copyOf(found));
   }
 
-  /** The running tasks of the services of a name or alias, with their addresses there. */
+  /**
+   * Returns the running tasks of the services with the given name or alias, with their addresses on
+   * the first of the networks that has such tasks.
+   */
   List<Reachable> tasks(String name, List<NetworkId> networks) {
     Snapshot snapshot = snapshot();
     String key = NameIndex.lower(name);
@@ -245,10 +256,10 @@ public final class Discovery implements NameResolver {
     return List.of();
   }
 
-  /** A running task, and one of its addresses. */
+  /** A running task and one of its addresses. */
   record Reachable(Task task, Ip address) {}
 
-  /** The services of a name or alias on any of {@code networks}. */
+  /** Returns the services that have the given name or alias on any of the networks. */
   Set<ServiceId> services(String name, List<NetworkId> networks) {
     Snapshot snapshot = snapshot();
     Set<ServiceId> found = new LinkedHashSet<>();
@@ -258,11 +269,12 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * The name that leads to an address: that of a service for a virtual address, {@code
-   * <slot>.<service>} for that of a running task.
+   * Returns the name for a reverse lookup of an address: the service's name for a virtual address,
+   * or {@code <slot>.<service>} for the address of a running task. The result is empty if the
+   * client cannot see the address.
    *
-   * @param holder the service or task that holds the address
-   * @param networks the networks that the asker is attached to
+   * @param holder the service or task that owns the address
+   * @param networks the networks to which the client is attached
    */
   public Optional<String> nameOf(Ip address, Id holder, List<NetworkId> networks) {
     Snapshot snapshot = snapshot();
@@ -344,7 +356,10 @@ public final class Discovery implements NameResolver {
     return found;
   }
 
-  /** The host names of the tasks that are wanted, each with those that can be found by it now. */
+  /**
+   * Returns the host names of a service's tasks that are meant to run. Each name maps to the tasks
+   * to which it currently resolves, which may be none.
+   */
   private static Map<String, List<Task>> hosts(State state, ServiceId id) {
     Service service = state.service(id);
     Map<String, List<Task>> hosts = new HashMap<>();
@@ -367,12 +382,18 @@ public final class Discovery implements NameResolver {
     return network != null && network.spec().ingress();
   }
 
-  /** Computed once per service and state: a question about a large service must not cost much. */
+  /**
+   * Returns the ready tasks of a service that receive traffic. The list is computed once per
+   * service and state, so that lookups of a large service stay cheap.
+   */
   private static List<Task> running(Snapshot snapshot, ServiceId service) {
     return snapshot.running.computeIfAbsent(service, id -> select(snapshot, id, MemberNames.READY));
   }
 
-  /** The same for names that stand for tasks. */
+  /**
+   * Returns the tasks to which {@code tasks.<service>} resolves, according to the service's {@link
+   * MemberNames}. The list is computed once per service and state.
+   */
   private static List<Task> members(Snapshot snapshot, ServiceId service) {
     MemberNames wanted = membersOf(snapshot.state.service(service));
     return wanted == MemberNames.READY
@@ -424,7 +445,9 @@ public final class Discovery implements NameResolver {
     for (Task task : tasks) {
       for (Attachment attachment : task.attachments()) {
         Ip address = task.reachedAt(attachment);
-        boolean own = address.equals(attachment.address()); // else its node has told where it is
+        // If the addresses differ, the task's node has reported the real address, which is always
+        // returned.
+        boolean own = address.equals(attachment.address());
         if (attachment.network().equals(network) && (!own || held.test(address))) {
           found.add(address);
         }

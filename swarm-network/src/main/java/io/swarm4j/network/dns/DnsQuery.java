@@ -6,24 +6,27 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query as it came over the wire (RFC 1035, EDNS by RFC 6891). One object reads one query after
- * the other, so that none of them costs an object. Not thread-safe.
+ * Parses DNS queries in wire format (RFC 1035, with EDNS from RFC 6891). One instance is reused for
+ * successive queries, so that parsing allocates no objects. This class is not thread-safe.
  */
 final class DnsQuery {
-  /** How reading a message ended. */
+  /** The result of parsing a DNS message. */
   enum Verdict {
-    /** A question that can be answered. */
+    /** The message is a valid query that can be answered. */
     QUESTION,
-    /** Not a query at all; an answer could start a dialogue between two servers. */
+    /**
+     * The message is not a query and gets no reply, because a reply could start an endless exchange
+     * between two servers.
+     */
     IGNORE,
     MALFORMED,
     NOT_IMPLEMENTED,
-    /** Of a class other than IN. */
+    /** The query asks for a class other than IN or ANY. */
     REFUSED,
     BAD_VERSION
   }
 
-  /** What a server sends at most to who does not say that it takes more. */
+  /** The maximum size of a UDP reply to a client that does not announce a larger size with EDNS. */
   private static final int CLASSIC_LIMIT = 512;
 
   private static final int MAX_NAME_LENGTH = 255;
@@ -43,9 +46,9 @@ final class DnsQuery {
   private int limit;
 
   /**
-   * Reads a message from position 0 to its limit.
+   * Parses a message from position 0 to its limit.
    *
-   * @param message left as it is
+   * @param message the message, whose content and position are not modified
    */
   Verdict read(ByteBuffer message) {
     questionEnd = Wire.HEADER;
@@ -109,7 +112,7 @@ final class DnsQuery {
     return false;
   }
 
-  /** Walks over what follows the question, in search of EDNS. */
+  /** Scans the records after the question section for an EDNS record, and reads its options. */
   private Verdict readRecords(ByteBuffer message) {
     int end = message.limit();
     int at = questionEnd;
@@ -171,7 +174,10 @@ final class DnsQuery {
     return type;
   }
 
-  /** Where the question ends; the end of the header if there is none that can be repeated. */
+  /**
+   * Returns the offset at which the question section ends, or the end of the header if there is no
+   * valid question to repeat in the reply.
+   */
   int questionEnd() {
     return questionEnd;
   }
@@ -184,12 +190,15 @@ final class DnsQuery {
     return dnssecOk;
   }
 
-  /** How long an answer the asker takes in one datagram. */
+  /** Returns the maximum size of a UDP reply that the client accepts. */
   int limit() {
     return limit;
   }
 
-  /** Name in lower case and type, as on the wire, in the first {@link #keyLength} bytes. */
+  /**
+   * Returns the cache key of the query: the lower-case name and the record type in wire format.
+   * Only the first {@link #keyLength} bytes are valid.
+   */
   byte[] key() {
     return key;
   }
@@ -198,7 +207,10 @@ final class DnsQuery {
     return keyLength;
   }
 
-  /** The name in lower case without a final dot; null if a label of it holds a dot itself. */
+  /**
+   * Returns the queried name in lower case without the final dot, or null if one of its labels
+   * contains a dot.
+   */
   @Nullable String name() {
     StringBuilder name = new StringBuilder(keyLength);
     int at = 0;

@@ -28,26 +28,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name server for tasks that are programs of their own: it answers over UDP and TCP what {@link
- * Discovery} knows, and hands the rest to upstream servers.
+ * A DNS server for tasks that run as separate programs. It answers the names that {@link Discovery}
+ * knows over UDP and TCP, and forwards all other queries to upstream servers. It serves these
+ * records:
  *
  * <ul>
- *   <li>A and AAAA records of all names of {@link Discovery}, in another order each time;
- *   <li>{@code _http._tcp.web} or {@code _8080._tcp.web}, SRV: that port at each running task;
- *   <li>{@code _http._tcp.published.web}, SRV: the published port at each node where it is open;
- *   <li>PTR records of virtual addresses and of those of running tasks.
+ *   <li>A and AAAA records for all names of {@link Discovery}, in rotating order.
+ *   <li>SRV records for {@code _http._tcp.web} or {@code _8080._tcp.web}, which give that port on
+ *       each running task.
+ *   <li>SRV records for {@code _http._tcp.published.web}, which give the published port on each
+ *       node where it is open.
+ *   <li>PTR records for virtual addresses and for the addresses of running tasks.
  * </ul>
  *
- * <p>A client that asks from an address that a task has sees what is on that task's networks; any
- * other sees what the address that was asked is for. The address of a service may be remembered for
- * a while, those of tasks may not: an answer never outlives its task.
+ * <p>A client with the address of a task sees the names on that task's networks. Any other client
+ * sees the networks that {@link #listen} has assigned to the server address that it queried.
  *
- * <p>It has one thread, a daemon. Thread-safe.
+ * <p>Clients may cache a service's virtual address for a while. Task addresses have a TTL of zero,
+ * which causes more queries but ensures that no answer outlives its task.
+ *
+ * <p>The server owns its sockets, a cache of answers, and one daemon thread on which it handles all
+ * queries. This class is thread-safe.
  */
 public final class DnsServer implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A port that is free for UDP may be taken for TCP: then another one is tried. */
+  /**
+   * The number of attempts to find a free port when port 0 is requested. A port that is free for
+   * UDP may be in use for TCP.
+   */
   private static final int MAX_PORTS_TRIED = 16;
 
   private final LoopThreads threads;
@@ -97,12 +106,12 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a server.
+   * Returns a builder for a server.
    *
-   * @param name distinguishes its thread from those of other servers in this process
-   * @param discovery what it answers from
-   * @param holders who has which address, kept in step by the caller
-   * @param chance for the numbers of queries to upstream servers: they must be unpredictable
+   * @param name distinguishes the server's thread from the threads of other servers in this process
+   * @param discovery resolves the swarm's names
+   * @param holders the owners of all addresses, which the caller must keep up to date
+   * @param chance the source of the ids of upstream queries, which must be unpredictable
    */
   public static Builder builder(
       String name, Discovery discovery, AddressHolders holders, Chance chance) {
@@ -110,7 +119,7 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a server.
+   * Returns a builder for a server.
    *
    * @deprecated use {@link AddressHolders}
    */
@@ -119,17 +128,18 @@ public final class DnsServer implements AutoCloseable {
     return builder(name, discovery, (AddressHolders) book, chance);
   }
 
-  /** An address that cannot be listened on, and why. */
+  /** An address on which the server could not listen, with the reason. */
   public record Failure(InetSocketAddress address, IOException cause) {}
 
   /**
-   * What became of a {@link #listen}.
+   * The result of {@link #listen}.
    *
-   * @param open the addresses that are open: as asked for, and as opened, which differ for port 0
-   * @param failures the others; the next call tries them again
+   * @param open maps each requested address that is open to the address that was actually bound;
+   *     the two differ if port 0 was requested
+   * @param failures the addresses that could not be opened, which the next call tries again
    */
   public record Listening(Map<InetSocketAddress, InetSocketAddress> open, List<Failure> failures) {
-    /** Copies both. */
+    /** Creates an instance with immutable copies of the collections. */
     public Listening {
       open = Map.copyOf(open);
       failures = List.copyOf(failures);
@@ -137,10 +147,12 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * Listens on these addresses and on no others.
+   * Listens on the given addresses, and stops listening on all others.
    *
-   * @param addresses each with the networks that askers see who have no address in the swarm
-   * @return completes exceptionally with {@link UnavailableException} if the server is closed
+   * @param addresses maps each address to the networks whose names are visible there to clients
+   *     that have no address in the swarm
+   * @return a stage with the result; it fails with an {@link UnavailableException} if the server is
+   *     closed
    */
   public CompletionStage<Listening> listen(Map<InetSocketAddress, List<NetworkId>> addresses) {
     Map<InetSocketAddress, List<NetworkId>> wanted = new LinkedHashMap<>(addresses);
@@ -153,7 +165,10 @@ public final class DnsServer implements AutoCloseable {
     return result.minimalCompletionStage();
   }
 
-  /** Never fails; one at a time. */
+  /**
+   * Closes and opens sockets to match {@code wanted}, and completes {@code result}. Calls run one
+   * at a time, and the returned future never fails.
+   */
   private CompletableFuture<?> reconcile(
       Map<InetSocketAddress, List<NetworkId>> wanted, CompletableFuture<Listening> result) {
     bound
@@ -223,12 +238,15 @@ public final class DnsServer implements AutoCloseable {
     return done;
   }
 
-  /** Queries received since the start. */
+  /** Returns the number of queries that the server has received since it started. */
   public long queries() {
     return queries.sum();
   }
 
-  /** Closes all sockets and ends the thread; waits for that, five seconds at most. Idempotent. */
+  /**
+   * Closes all sockets, stops the server's thread, and waits a bounded time of a few seconds for
+   * the thread to exit. This method may be called more than once.
+   */
   @Override
   public void close() {
     if (!closed) {
@@ -241,7 +259,7 @@ public final class DnsServer implements AutoCloseable {
               udpForwarder.close();
             });
       } catch (RejectedExecutionException e) {
-        // Another thread was faster.
+        // Another thread has already shut down the loop.
       }
       Future<?> unused =
           loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -256,7 +274,7 @@ public final class DnsServer implements AutoCloseable {
     }
   }
 
-  /** Options of a {@link DnsServer}. Not thread-safe. */
+  /** A builder for a {@link DnsServer}. This class is not thread-safe. */
   public static final class Builder {
     private final String name;
     private final Discovery discovery;
@@ -275,22 +293,26 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * The servers that are asked for names that are none of the swarm's, one after the other; by
-     * default none: such names then do not exist.
+     * Sets the servers to which queries for names outside the swarm are forwarded, in order of
+     * preference. By default there are none, and such names are reported as nonexistent.
      */
     public Builder upstreams(List<InetSocketAddress> upstreams) {
       List<InetSocketAddress> fixed = List.copyOf(upstreams);
       return upstreams(() -> fixed);
     }
 
-    /** The same where they may change; asked at most once a second, and must not block for long. */
+    /**
+     * Sets a supplier of upstream servers, for a list that may change. The supplier is called at
+     * most once a second on the server's thread, and must not block for long.
+     */
     public Builder upstreams(Supplier<List<InetSocketAddress>> upstreams) {
       this.upstreams = upstreams;
       return this;
     }
 
     /**
-     * What there is to know of those who ask; by default all are ready, and ask no other server.
+     * Sets the source of information about clients. By default every client is answered
+     * immediately, and is assumed to have no other DNS servers.
      */
     public Builder askers(Askers askers) {
       this.askers = askers;
@@ -298,15 +320,20 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * What the server's thread does first, such as to enter the network namespace in which it is to
-     * listen.
+     * Sets an action that the server's thread runs before anything else, such as entering the
+     * network namespace in which the server must listen. By default there is none.
      */
     public Builder onThread(Runnable first) {
       this.first = first;
       return this;
     }
 
-    /** For how long the address of a service may be remembered; by default 10 seconds. */
+    /**
+     * Sets the TTL of the virtual addresses of services. The default is 10 seconds.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if the TTL is negative or has more than seven
+     *     full days
+     */
     public Builder stableTtl(Duration stableTtl) {
       Check.of("DnsServer")
           .that(
@@ -319,7 +346,7 @@ public final class DnsServer implements AutoCloseable {
       return this;
     }
 
-    /** Makes the server, which listens nowhere until it is told to. */
+    /** Creates the server, which does not listen until {@link DnsServer#listen} is called. */
     public DnsServer build() {
       return new DnsServer(this);
     }

@@ -14,8 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the sockets of one address share: who asks there, and what is replied. Confined to one loop,
- * but for the networks, which may change at any time.
+ * Handles the DNS queries that arrive at one listening address over UDP or TCP. It identifies the
+ * client, and then answers, delays or forwards the query.
+ *
+ * <p>An instance is confined to the server's event loop, except that its list of networks may be
+ * replaced at any time.
  */
 final class Exchange {
   private static final int MAX_POSTPONED = 1024;
@@ -31,7 +34,10 @@ final class Exchange {
   private int postponed;
 
   /**
-   * @param networks what askers may see who have no address in the swarm
+   * Creates the handler for one listening address.
+   *
+   * @param networks the networks whose names are visible to clients that have no address in the
+   *     swarm
    */
   Exchange(
       Executor loop,
@@ -57,10 +63,10 @@ final class Exchange {
   }
 
   /**
-   * Keeps a query until its asker is ready for the answer.
+   * Delays a query until its client is ready to use the answer.
    *
-   * @param later gets a copy of it then, on the loop
-   * @return false if it is to be answered now
+   * @param later receives a copy of the query on the loop once the client is ready
+   * @return true if the query was delayed, or false if the caller must answer it now
    */
   boolean postpone(ByteBuffer query, InetSocketAddress asker, Consumer<ByteBuffer> later) {
     if (askers == null || postponed == MAX_POSTPONED) {
@@ -113,9 +119,10 @@ final class Exchange {
   }
 
   /**
-   * Passes on the query that {@link #respond} has just found to be for others.
+   * Forwards a query for a name outside the swarm. Must be called directly after {@link #respond}
+   * has returned {@code FORWARD} for that query.
    *
-   * @param whenDone gets the reply, which tells of a failure where there is none
+   * @param whenDone receives the reply, which is a SERVFAIL response if no server answered
    */
   void forward(byte[] query, InetSocketAddress asker, boolean datagram, Consumer<byte[]> whenDone) {
     InetSocketAddress resolver = resolver(holders.holderOf(Ip.of(asker.getAddress())));

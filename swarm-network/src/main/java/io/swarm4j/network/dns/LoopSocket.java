@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A datagram socket that a loop tells when there is something to read. Confined to that loop. */
+/**
+ * A datagram socket that is registered with an event loop for read events. An instance is confined
+ * to that loop.
+ */
 abstract class LoopSocket implements NioIoHandle {
   private static final Logger log = LoggerFactory.getLogger(LoopSocket.class);
 
@@ -23,9 +26,9 @@ abstract class LoopSocket implements NioIoHandle {
   }
 
   /**
-   * Begins to read.
+   * Registers the socket with the loop and starts reading.
    *
-   * @throws IOException if the loop shuts down, in which case the socket is closed
+   * @throws IOException if the loop is shutting down, in which case the socket is closed
    */
   final void register(IoEventLoop loop) throws IOException {
     IoRegistration made = loop.register(this).getNow();

@@ -9,24 +9,25 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import java.util.Map;
 
 /**
- * When a task is found by the names that stand for tasks, such as {@code tasks.database}.
+ * Determines from which point in its lifecycle a task appears under task-level DNS names such as
+ * {@code tasks.database}.
  *
- * <p>A cluster whose members find each other by name, and are healthy only once they have done so,
- * says in the label {@value #LABEL} of its service that they are to be found as soon as they have
- * started.
+ * <p>Some clustered applications become healthy only after their members have found each other by
+ * name. Such a service sets the label {@value #LABEL} to {@code started}, so that its tasks resolve
+ * as soon as they have started.
  */
 public enum MemberNames {
-  /** Once it can take clients. */
+  /** A task resolves once it is ready to serve clients. This is the default. */
   READY,
-  /** From its start on, healthy or not. */
+  /** A task resolves as soon as it starts, whether or not it is healthy. */
   STARTED;
 
   private static final String LABEL = "swarm4j.dns.members";
 
   /**
-   * What the labels of a service say.
+   * Returns the setting from a service's labels, or {@link #READY} if the label is absent.
    *
-   * @throws InvalidSpecException if the label has a value that it cannot have
+   * @throws InvalidSpecException if the label's value is neither {@code ready} nor {@code started}
    */
   public static MemberNames of(Map<String, String> labels) {
     String text = labels.getOrDefault(LABEL, "ready");
@@ -40,12 +41,18 @@ public enum MemberNames {
     return orReady(labels);
   }
 
-  /** As {@link #of}, but what cannot be read counts as {@link #READY}. */
+  /**
+   * Returns the setting from a service's labels, or {@link #READY} if the label is absent or
+   * invalid.
+   */
   static MemberNames orReady(Map<String, String> labels) {
     return "started".equals(labels.get(LABEL)) ? STARTED : READY;
   }
 
-  /** Whether a task is found; not that of a client's container while that is stopped. */
+  /**
+   * Returns whether a task resolves under this setting. The task of a standalone container does not
+   * resolve while that container is stopped.
+   */
   boolean include(Task task) {
     ContainerStatus container = task.status().container();
     return task.isDesiredAlive()

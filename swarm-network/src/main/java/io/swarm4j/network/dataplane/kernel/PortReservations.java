@@ -20,9 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds a socket to each published port. A program or a container that asks for the port is then
- * told that it is in use, instead of waiting for clients that are led elsewhere. The sockets take
- * no traffic. Thread-safe, but {@link #follow} belongs on a thread in the host's namespace.
+ * Binds a socket to each published port to reserve it. A program or container that tries to bind
+ * the port then gets "address already in use", instead of waiting for clients that nftables sends
+ * elsewhere. The sockets accept no traffic.
+ *
+ * <p>This class is thread-safe, but {@link #follow} must be called on a thread in the host's
+ * network namespace.
  */
 final class PortReservations implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PortReservations.class);
@@ -39,12 +42,12 @@ final class PortReservations implements AutoCloseable {
     this.node = node;
   }
 
-  /** For the ports that are reserved from now on. */
+  /** Sets the node's address for future reservations. Existing reservations keep their address. */
   void moveTo(Ip address) {
     node = address;
   }
 
-  /** Reserves the ports of a configuration, and no others. */
+  /** Reserves the published ports of a configuration, and releases all other ports. */
   synchronized void follow(KernelConfig config) {
     ListDifference<PublishedPort> ports = ListDifference.of(followed, config.published());
     followed = config.published();
@@ -61,7 +64,11 @@ final class PortReservations implements AutoCloseable {
     wanted.forEach(port -> sockets.computeIfAbsent(port, this::reserve));
   }
 
-  /** For a task on a network of its engine, the engine or the task itself opens the port. */
+  /**
+   * Returns whether a port should be reserved, which requires TCP or UDP and that all of its
+   * targets are on overlay networks. For a task on a network of the Docker Engine, the engine or
+   * the task itself binds the port.
+   */
   private static boolean leadsIntoOverlays(PublishedPort port, KernelConfig config) {
     return port.protocol() != Protocol.SCTP
         && port.targets().stream()
@@ -71,7 +78,11 @@ final class PortReservations implements AutoCloseable {
                         .anyMatch(overlay -> overlay.subnet().contains(target.address())));
   }
 
-  /** At the node's address alone where name servers, or a program at 127.0.0.1, need the port. */
+  /**
+   * Binds a socket to the port, or returns null if that fails. A port that is published on all
+   * addresses is bound only to the node's address if it is the DNS port, or if the wildcard address
+   * is unavailable, for example because a program listens on 127.0.0.1.
+   */
   private @Nullable NetworkChannel reserve(PublishedPort port) {
     if (port.bind() != null) {
       return bind(port, port.bind());
@@ -86,12 +97,13 @@ final class PortReservations implements AutoCloseable {
     try {
       if (port.protocol() == Protocol.TCP) {
         socket = SocketChannel.open(StandardProtocolFamily.INET);
-        socket.setOption(StandardSocketOptions.SO_REUSEADDR, true); // despite ended connections
+        // Allow the bind even if closed connections still linger on the port.
+        socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
         socket.bind(address).setOption(StandardSocketOptions.SO_REUSEADDR, false);
       } else {
         DatagramChannel datagrams = DatagramChannel.open(StandardProtocolFamily.INET);
         socket = datagrams;
-        // Connected, it leaves the datagrams of all others to be refused.
+        // Connect the socket, so that the kernel keeps rejecting datagrams from all other senders.
         Ip peer = at.equals(ANY) ? Ip.v4(127, 0, 0, 1) : at;
         datagrams.bind(address).connect(new InetSocketAddress(peer.toInetAddress(), DISCARD_PORT));
       }
@@ -113,7 +125,7 @@ final class PortReservations implements AutoCloseable {
     }
   }
 
-  /** Releases all ports for good. */
+  /** Releases all ports, and prevents further reservations. */
   @Override
   public synchronized void close() {
     closed = true;

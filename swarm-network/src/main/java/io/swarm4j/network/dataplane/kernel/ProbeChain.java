@@ -5,14 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The part of a host's {@link NatTable} that takes probes of the data path. A probe is a VXLAN
- * packet for the port of overlays, so that firewalls treat it as they treat those. Behind all
- * filters it gets the port of a socket of the node.
+ * The part of the host's {@link NatTable} that receives probes of the data path between nodes. A
+ * probe is a VXLAN packet sent to the VXLAN port, so that firewalls treat it like overlay traffic.
+ * After all filter chains, it is redirected to a socket of the node.
  */
 final class ProbeChain {
   private static final int VNI = 0xffffff;
 
-  /** Where a frame has its destination: "S4JP", a group address, to which no overlay sends. */
+  /**
+   * The ASCII bytes "S4JP", which identify a probe. They stand where an Ethernet frame has its
+   * destination, and form a multicast address to which no overlay network sends.
+   */
   private static final int MARK = 0x53344a50;
 
   private static final int VNI_IS_VALID = 0x08000000;
@@ -24,7 +27,10 @@ final class ProbeChain {
     return ByteBuffer.allocate(12).putInt(VNI_IS_VALID).putInt(VNI << 8).putInt(MARK).array();
   }
 
-  /** The commands that add it to the table. */
+  /**
+   * Returns the nft commands that redirect probes from the VXLAN port {@code overlays} to the local
+   * port {@code socket}.
+   */
   static List<String> create(int overlays, int socket) {
     String rule =
         "udp dport "

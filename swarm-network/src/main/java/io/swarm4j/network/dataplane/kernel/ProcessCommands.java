@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Commands as processes of this machine. */
+/** Runs commands as processes on this machine. */
 final class ProcessCommands implements CommandRunner {
   private static final int MAX_COMPLAINT = 500;
 
@@ -36,7 +36,7 @@ final class ProcessCommands implements CommandRunner {
 
   static Subprocess start(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("LC_ALL", "C"); // the output is parsed
+    builder.environment().put("LC_ALL", "C"); // The output is parsed, so it must not be localized.
     try {
       return Subprocess.start(builder);
     } catch (IOException e) {

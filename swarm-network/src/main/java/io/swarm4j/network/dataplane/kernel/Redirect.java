@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads a container's questions for names from one address to the node's server. That is all it
- * takes if the container's engine forwards to an address that the node once had.
+ * Redirects a container's DNS queries from one address to the node's DNS server. This is sufficient
+ * if the container's engine forwards queries to an address that the node used to have.
  */
 record Redirect(Ip asked, Ip server) implements NameDetour {
-  /** Before the rules of the engine. */
+  /** The hook priority of the redirection, which runs before the Docker Engine's rules. */
   static final int PRIORITY = -120;
 
   private static final String QUERY = " meta l4proto { tcp, udp } th dport 53 ";
@@ -24,7 +24,8 @@ record Redirect(Ip asked, Ip server) implements NameDetour {
   @Override
   public List<String> create() {
     String lead = "ip daddr " + asked + QUERY + "dnat to " + server;
-    String mask = "ip daddr " + server + QUERY + "ct status dnat masquerade"; // tells who asks
+    // Masquerading gives the query the container's overlay address, which identifies the client.
+    String mask = "ip daddr " + server + QUERY + "ct status dnat masquerade";
     List<String> commands = Family.V4.addNat("names", "output", PRIORITY, List.of(lead));
     commands.addAll(Family.V4.addNat("names_source", "postrouting", 90, List.of(mask)));
     return commands;

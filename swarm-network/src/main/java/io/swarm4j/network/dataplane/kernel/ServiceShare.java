@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What one service makes of a node's kernel.
+ * The part of a node's kernel configuration that one service contributes.
  *
- * @param published its ports that are open there
- * @param mesh its ports that are open on all addresses of all nodes, without their targets
- * @param missing its ports that are not, since there is no such interface
- * @param virtual its virtual addresses, by network
+ * @param published the service's ports that are open on the node
+ * @param mesh the service's ports that are open on all addresses of all nodes, without their
+ *     targets
+ * @param missing the service's ports that are not open because they are bound to an interface that
+ *     does not exist
+ * @param virtual the service's virtual addresses, by network
  */
 record ServiceShare(
     List<PublishedPort> published,
@@ -34,7 +36,10 @@ record ServiceShare(
     List<MissingInterface> missing,
     Map<NetworkId, List<VirtualService>> virtual) {
 
-  /** Stands for the ingress network in services of scopes: only routers use those addresses. */
+  /**
+   * A placeholder network id for the virtual addresses that services of named scopes have on the
+   * ingress network. Only routers may use these addresses.
+   */
   static final NetworkId ROUTED = new NetworkId(0, 0);
 
   ServiceShare {
@@ -45,9 +50,10 @@ record ServiceShare(
   }
 
   /**
-   * Works it out.
+   * Computes a service's contribution from its frontends.
    *
-   * @param interfaces those of the node with their addresses; none are known at first
+   * @param interfaces the addresses of each interface of the node; empty while they are not known
+   *     yet
    */
   static ServiceShare of(
       List<ServiceFrontend> frontends, NodeId node, Map<String, List<Ip>> interfaces, State state) {
@@ -70,8 +76,9 @@ record ServiceShare(
   }
 
   /**
-   * A task on this node sees the client's own address, and answers by its default route. For a task
-   * of a scope that is not on the ingress network.
+   * Returns the address to which a published port forwards for a backend. A task on this node sees
+   * the client's real address, and replies through its default route. A task of a named scope is
+   * therefore addressed on the network of that route instead of the ingress network.
    */
   private static Ip entrance(Backend backend, NodeId node, State state) {
     Task task = backend.node().equals(node) ? state.task(backend.task()) : null;

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all services make of a node's kernel, kept service by service: a change costs what it
- * concerns, and what it does not concern stays the same object. Not thread-safe.
+ * The part of a node's kernel configuration that all services contribute. Results are cached per
+ * service, so a change recomputes only the affected services, and the others keep the same objects.
+ * This class is not thread-safe.
  */
 final class ServiceShares {
   private final NodeId node;
@@ -62,7 +63,9 @@ final class ServiceShares {
     return ServiceShare.of(endpoints.frontends(service), node, interfaces, state);
   }
 
-  /** Follows the state; whether anything is other than before. */
+  /**
+   * Recomputes the services that the changes affect, and returns whether any result has changed.
+   */
   boolean apply(List<Change> changes, State state) {
     this.state = state;
     boolean changed = false;
@@ -80,7 +83,7 @@ final class ServiceShares {
     return changed;
   }
 
-  /** The node's interfaces; whether they are others than before. */
+  /** Sets the node's interfaces and their addresses, and returns whether they have changed. */
   boolean know(Map<String, List<Ip>> found) {
     boolean changed = !found.equals(interfaces);
     if (changed) {
@@ -90,7 +93,7 @@ final class ServiceShares {
     return changed;
   }
 
-  /** The ports that are open on the node. */
+  /** Returns the published ports that are open on the node. */
   List<PublishedPort> published() {
     List<PublishedPort> all = published;
     if (all == null) {
@@ -100,7 +103,7 @@ final class ServiceShares {
     return all;
   }
 
-  /** The ports that are open on all addresses of all nodes, without their targets. */
+  /** Returns the ports that are open on all addresses of all nodes, without their targets. */
   List<PublishedPort> mesh() {
     List<PublishedPort> all = mesh;
     if (all == null) {
@@ -110,7 +113,10 @@ final class ServiceShares {
     return all;
   }
 
-  /** The services on these networks; the same list each time, until any of all services changes. */
+  /**
+   * Returns the virtual addresses on the given networks. Repeated calls return the same list object
+   * until any service changes.
+   */
   List<VirtualService> virtual(Set<NetworkId> networks) {
     return virtual.computeIfAbsent(networks, this::find);
   }

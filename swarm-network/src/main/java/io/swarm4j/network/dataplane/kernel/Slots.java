@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Into how many slots a number of endpoints is laid out. A service uses the map of its number of
- * slots, where each endpoint has one or, if there are many, several; so that there are few maps,
- * and yet each endpoint gets close to its share.
+ * Decides how many slots the nftables load-balancing map of a service has. Each connection goes to
+ * one slot, and each slot belongs to one endpoint.
+ *
+ * <p>All services with the same number of slots share a map. With few endpoints, each endpoint gets
+ * exactly one slot. With many, the number of slots is rounded up to a power of two and each
+ * endpoint gets several, which keeps the number of maps small and the shares nearly equal.
  */
 final class Slots {
-  /** The highest number of slots. */
+  /** The maximum number of slots per service. */
   static final int MAX_COUNT = 1024;
 
-  /** Up to here each endpoint has exactly one. */
+  /** The largest number of endpoints for which each endpoint gets exactly one slot. */
   private static final int EXACT = 16;
 
   private static final int PER_ENDPOINT = 4;
@@ -20,8 +23,9 @@ final class Slots {
   private Slots() {}
 
   /**
-   * For each slot the index of its endpoint, so that each has its weight's share of the slots:
-   * exactly, unless the weights add up to more than {@link #MAX_COUNT}.
+   * Returns the index of the endpoint for each slot, so that the endpoints get slots in proportion
+   * to their weights. The proportions are exact unless the weights add up to more than {@link
+   * #MAX_COUNT}.
    */
   static List<Integer> weighted(List<Integer> weights) {
     long total = weights.stream().mapToLong(Integer::longValue).sum();

@@ -11,29 +11,40 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The part of a {@link NatTable} that balances flows of datagrams anew once their task is gone.
+ * The part of a {@link NatTable} that moves a UDP flow to another task after the flow's task is
+ * gone.
  *
- * <p>Connection tracking keeps a flow where it is for as long as its sender keeps sending, and nft
- * cannot delete a flow. It can put the flow's next packets into another zone, where they begin a
- * new one. The packet that shows a flow to be stale still goes the former way.
+ * <p>Connection tracking keeps a flow on its endpoint for as long as the client keeps sending, and
+ * nft cannot delete a flow. Instead, these rules put the flow's next packets into another
+ * connection tracking zone, where they start a new flow. The packet that reveals the flow as stale
+ * still goes to the old endpoint.
  */
 final class StaleFlows {
-  /** Virtual addresses or published ports, each with an endpoint that has just left it. */
+  /**
+   * The name of the set that pairs a virtual address or published port with each endpoint that was
+   * recently removed from it.
+   */
   private static final String GONE = "gone";
 
-  /** Published ports that have just got endpoints: earlier flows to them lead nowhere. */
+  /**
+   * The name of the set of published ports that recently got their first endpoint. Older flows to
+   * these ports were never translated, so they reach no task.
+   */
   private static final String OPENED = "opened";
 
-  /** The zones of flows that were stale. */
+  /** The name of the map from each moved flow to its new connection tracking zone. */
   private static final String MOVED = "moved";
 
-  /** The chain that gives a flow the next zone. */
+  /** The name of the chain that assigns a new connection tracking zone to a flow. */
   private static final String MOVE = "move";
 
-  /** The sets whose elements come and go by themselves. */
+  /** The names of the sets and maps whose elements expire automatically. */
   static final Set<String> SETS = Set.of(GONE, OPENED, MOVED);
 
-  /** Longer than the kernel remembers a silent flow. */
+  /**
+   * The lifetime of set elements, which is longer than the time for which the kernel tracks an idle
+   * UDP flow.
+   */
   private static final String TIMEOUT = "timeout 5m;";
 
   private static final int BEFORE_TRACKING = -290;
@@ -44,7 +55,7 @@ final class StaleFlows {
 
   private StaleFlows() {}
 
-  /** The commands that add it to the table of a host. */
+  /** Returns the nft commands that add the sets and chains to the host's table. */
   static List<String> createInHost() {
     Family family = Family.V4;
     List<String> commands = new ArrayList<>();
@@ -60,7 +71,7 @@ final class StaleFlows {
     return commands;
   }
 
-  /** The commands that add it to a table of a task. */
+  /** Returns the nft commands that add the sets and chains to a task's table. */
   static List<String> createInTask(Family family) {
     String stale =
         String.format(Locale.ROOT, "ct original %1$s daddr . %1$s daddr @", family.word) + GONE;
@@ -71,7 +82,8 @@ final class StaleFlows {
       Family family, String frontend, List<String> hooks, List<String> stale) {
     String packet = "udp sport . udp dport";
     String flow = "ct original proto-src . ct original proto-dst";
-    if (family == Family.V4) { // nft 1.0.6 aborts at keys of more than 16 bytes
+    // Only IPv4 keys include the addresses, because nft 1.0.6 aborts on keys longer than 16 bytes.
+    if (family == Family.V4) {
       packet += " . ip saddr . ip daddr";
       flow += " . ct original ip saddr . ct original ip daddr";
     }
@@ -100,19 +112,23 @@ final class StaleFlows {
     return commands;
   }
 
-  /** The commands that go with a change of a host's table. */
+  /**
+   * Returns the nft commands that record the removed endpoints and the newly served UDP ports when
+   * the host's table changes.
+   */
   static List<String> changesInHost(NatTable before, NatTable after) {
     Set<String> old = udpPorts(before);
     Set<String> next = udpPorts(after);
     List<String> commands = changes(Family.V4, old, next, pair -> true);
     Set<String> opened = frontends(next);
     opened.removeAll(frontends(old));
-    commands.addAll(remove(Family.V4, OPENED, opened)); // for their time to begin anew
+    // Remove the elements first, so that adding them restarts their timeout.
+    commands.addAll(remove(Family.V4, OPENED, opened));
     commands.addAll(Family.V4.elements("add", OPENED, opened));
     return commands;
   }
 
-  /** The commands that go with a change of a task's table. */
+  /** Returns the nft commands that record the removed endpoints when a task's table changes. */
   static List<String> changesInTask(NatTable before, NatTable after) {
     return changes(
         before.family(),
@@ -122,7 +138,11 @@ final class StaleFlows {
   }
 
   /**
-   * @param mayBeBack whether a pair that is new can have been there a moment ago
+   * Returns the nft commands that mark removed pairs of frontend and endpoint as gone, and unmark
+   * the pairs that have returned.
+   *
+   * @param mayBeBack tests whether a new pair may have existed recently, and so may still be marked
+   *     as gone
    */
   private static List<String> changes(
       Family family, Set<String> before, Set<String> after, Predicate<String> mayBeBack) {
@@ -134,21 +154,24 @@ final class StaleFlows {
     return commands;
   }
 
-  /** Pairs of a virtual address and an endpoint. */
+  /** Returns all pairs of a virtual address and one of its endpoints in the table. */
   private static Set<String> virtualAddresses(NatTable table) {
     Set<String> pairs = new TreeSet<>();
     table.forEachSlot(Kind.VIP, (key, endpoint) -> pairs.add(first(key) + AND + endpoint));
     return pairs;
   }
 
-  /** Pairs of a published UDP port and the address of an endpoint. */
+  /**
+   * Returns all pairs of a published UDP port and the address of one of its endpoints in the table.
+   */
   private static Set<String> udpPorts(NatTable table) {
     Set<String> pairs = new TreeSet<>();
     for (Kind kind : List.of(Kind.PORT, Kind.BOUND)) {
       table.forEachSlot(
           kind,
           (key, endpoint) -> {
-            List<String> parts = List.of(key.split(" \\. ", -1)); // ... protocol, port, slot
+            // The key ends with the protocol, the port and the slot.
+            List<String> parts = List.of(key.split(" \\. ", -1));
             if (parts.get(parts.size() - 3).equals(UDP_NUMBER)) {
               pairs.add(parts.get(parts.size() - 2) + AND + first(endpoint));
             }
@@ -167,7 +190,10 @@ final class StaleFlows {
     return pair.substring(0, pair.indexOf(AND));
   }
 
-  /** Whether they are there or not. */
+  /**
+   * Returns the nft commands that remove elements from a set. The elements are added first, because
+   * deleting a missing element fails.
+   */
   private static List<String> remove(Family family, String set, Collection<String> elements) {
     List<String> commands = new ArrayList<>(family.elements("add", set, elements));
     commands.addAll(family.elements("delete", set, elements));

@@ -10,27 +10,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of a host's {@link NatTable} that marks the packets which {@link HostRouting} leads into
- * overlays: those to published ports, and replies to tasks. Others to the same addresses are meant
- * for machines on the host's own networks.
+ * The part of the host's {@link NatTable} that marks the packets that {@link HostRouting} must
+ * route into overlay networks: packets to published ports, and replies to tasks. Other packets to
+ * the same addresses are meant for machines on the host's own networks.
  *
- * <p>It decides by what connection tracking knows anyway, so it also holds for connections that are
- * older than the table.
+ * <p>The rules use only information that connection tracking has anyway, so they also work for
+ * connections that are older than the table.
  */
 final class Steering {
   /**
-   * In the mark of a packet: it goes into an overlay. In that of a connection: its client has an
-   * address of an overlay's subnet, but is not on the overlay. All other bits stay as they are.
+   * The bit that the swarm uses in packet and connection marks, leaving all other bits unchanged.
+   * In a packet mark, it routes the packet into an overlay network. In a connection mark, it means
+   * that the client has an address within an overlay's subnet but is not on that overlay.
    */
   static final String BIT = "0x2000";
 
-  /** The statement that leads a packet into an overlay. */
+  /** The nft statement that marks a packet for routing into an overlay network. */
   static final String MARK = "meta mark set meta mark | " + BIT;
 
-  /** Matches after that statement. */
+  /** The nft expression that matches packets marked by {@link #MARK}. */
   static final String MARKED = "meta mark & " + BIT + " != 0";
 
-  /** Matches unless the client is a machine that shares its address with an overlay. */
+  /**
+   * The nft expression that matches all connections except those from an external machine whose
+   * address lies within an overlay's subnet.
+   */
   static final String NOT_FOREIGN = "ct mark & " + BIT + " == 0";
 
   private static final String INWARD = "inward";
@@ -38,7 +42,7 @@ final class Steering {
 
   private Steering() {}
 
-  /** The commands that add it to the table. */
+  /** Returns the nft commands that add the marking chains to the host's table. */
   static List<String> create(Family family) {
     String from = family.word + " saddr @";
     String to = family.word + " daddr @";
@@ -51,7 +55,8 @@ final class Steering {
             reply + toTask,
             reply + "iifname \"s4jb*\"",
             translated + toTask,
-            // The first packet to a task on another node is marked where it is translated.
+            // This rule covers later packets to a task on another node. The first packet is marked
+            // by the rule that translates it.
             translated + "ct reply " + to + GATEWAYS)) {
       commands.add(family.add("rule", INWARD, match + " " + MARK + " accept"));
     }
@@ -66,13 +71,16 @@ final class Steering {
     String call = "ct direction original " + called(family) + " " + MARK + " accept";
     commands.addAll(
         family.addChain("route", "steer_output", "output", AFTER_NAT, List.of(call, inward)));
-    // Else the packet that VXLAN wraps it in would have the mark, too.
+    // Clear the mark, because the enclosing VXLAN packet would otherwise inherit it.
     String unmark = "oifname \"s4jb*\" meta mark set meta mark & 0xffffdfff";
     commands.addAll(family.addFilter("unmark", "postrouting", 0, List.of(unmark)));
     return commands;
   }
 
-  /** Matches packets to the ports of containers that programs of the host call. */
+  /**
+   * Returns the nft expression that matches packets to the container ports to which programs of the
+   * host connect.
+   */
   static String called(Family family) {
     return "meta l4proto { tcp, udp } " + family.word + " daddr . th dport @" + CALLED;
   }

@@ -8,18 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The host's end of a task's interface that is not on the bridge of its overlay in hairpin mode.
+ * The host side of a task's veth pair that is not attached to its overlay's bridge, or is attached
+ * without hairpin mode.
  *
- * <p>It loses its place there when the bridge is deleted, and does not get it back with a new one.
- * An engine puts it there without that mode, in which case a task that calls a published port of
- * its own node gets no answer whenever it is chosen itself.
+ * <p>The interface is detached when the bridge is deleted, and is not reattached to a new bridge.
+ * The Docker Engine attaches it without hairpin mode. A task that connects to a published port of
+ * its own node then gets no reply whenever it is itself chosen as the backend.
  */
 record Stray(String task, Link interfaceOfHost, Overlay overlay) {
 
   /**
-   * Those of one task.
+   * Returns the misconfigured host-side interfaces of one task.
    *
-   * @param own the task's own interfaces, whose addresses tell on which overlays they are
+   * @param own the interfaces in the task's namespace, whose addresses identify their overlay
+   *     networks
    */
   static List<Stray> find(Links host, Links own, LocalTask task, KernelConfig config) {
     List<Stray> found = new ArrayList<>();
@@ -42,7 +44,9 @@ record Stray(String task, Link interfaceOfHost, Overlay overlay) {
         : new Difference("bridge of " + place, overlay.bridge(), interfaceOfHost.master());
   }
 
-  /** The {@code ip} commands that put it where it belongs. */
+  /**
+   * Returns the {@code ip} commands that attach the interface to the right bridge in hairpin mode.
+   */
   List<String> cure() {
     String set = "link set " + interfaceOfHost.name();
     return List.of(

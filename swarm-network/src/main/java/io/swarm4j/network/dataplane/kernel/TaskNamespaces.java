@@ -18,16 +18,24 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes what is ours in the network namespaces of tasks. Blocks; not thread-safe. */
+/**
+ * Reads and configures the swarm's nftables tables, interfaces and routes in the network namespaces
+ * of tasks. All methods block, and this class is not thread-safe.
+ */
 final class TaskNamespaces {
   private static final Logger log = LoggerFactory.getLogger(TaskNamespaces.class);
 
-  /** For so many calls of {@link #closeIdleSessions} an unused session stays open. */
+  /**
+   * The number of calls of {@link #closeIdleSessions} for which an unused nft session stays open.
+   */
   static final int IDLE_ROUNDS = 6;
 
   private final NamespaceTools host;
 
-  /** For tasks whose services have changed: the next change spares the start of a process. */
+  /**
+   * The open nft sessions of the tasks whose services changed recently, by task id. A session saves
+   * the next change from starting a process.
+   */
   private final Map<String, NftChanges> sessions = new TreeMap<>();
 
   private final Map<String, Integer> idleRounds = new TreeMap<>();
@@ -38,16 +46,20 @@ final class TaskNamespaces {
   }
 
   /**
-   * Puts tables in the place of whatever the tasks have of ours.
+   * Recreates the swarm's tables in the namespace of each task.
    *
-   * @param withFlows whether the kernel can do what {@link StaleFlows} needs
+   * @param withFlows whether the kernel supports the nftables features that {@link StaleFlows}
+   *     needs
    */
   void replace(List<LocalTask> tasks, boolean withFlows) {
     movesFlows = withFlows;
     tasks.forEach(this::replace);
   }
 
-  /** Turns one configuration, which is in force, into another. */
+  /**
+   * Updates the tasks' namespaces from the currently applied configuration {@code before} to the
+   * configuration {@code after}.
+   */
   void change(KernelConfig before, KernelConfig after) {
     connect(changeTables(before.tasks(), after.tasks()), after);
   }
@@ -74,8 +86,8 @@ final class TaskNamespaces {
   }
 
   /**
-   * Leads the queries of a container that is starting to the node's server, until its whole table
-   * takes the place of that. For any thread.
+   * Redirects the DNS queries of a starting container to the node's DNS server, until the
+   * container's complete table replaces these rules. May be called from any thread.
    */
   void leadNames(NetworkNamespace container, Ip server) {
     List<String> commands = new ArrayList<>(List.of("add table " + Family.V4.table()));
@@ -83,14 +95,17 @@ final class TaskNamespaces {
     BeforeEngine.prepare(new NamespaceTools(container, host.commands()), commands);
   }
 
-  /** The name server of its engine in a container; empty if it has none. */
+  /**
+   * Returns the Docker Engine's DNS resolver in a container's namespace, or an empty optional if
+   * there is none.
+   */
   Optional<EngineResolver> resolverIn(NetworkNamespace namespace) {
     return namespace.exists()
         ? EngineResolver.among(new NamespaceTools(namespace, host.commands()).listeners())
         : Optional.empty();
   }
 
-  /** Takes our tables out of a namespace that outlives its last task. */
+  /** Removes the swarm's NAT tables from a namespace that outlives its last task. */
   void vacate(NetworkNamespace namespace) {
     NamespaceTools tools = new NamespaceTools(namespace, host.commands());
     for (Family family : Family.values()) {
@@ -112,7 +127,7 @@ final class TaskNamespaces {
     return commands;
   }
 
-  /** Changes nothing in the namespace of a task any more. */
+  /** Closes a task's nft session, if one is open. */
   void forget(String task) {
     idleRounds.remove(task);
     NftChanges open = sessions.remove(task);
@@ -121,7 +136,10 @@ final class TaskNamespaces {
     }
   }
 
-  /** Called periodically: a session is a process and a thread, which a quiet task does not need. */
+  /**
+   * Closes the nft sessions that have been idle for more than {@link #IDLE_ROUNDS} calls. Each
+   * session costs a process and a thread, which a task without changes does not need.
+   */
   void closeIdleSessions() {
     for (String task : List.copyOf(sessions.keySet())) {
       if (idleRounds.merge(task, 1, Integer::sum) > IDLE_ROUNDS) {
@@ -130,7 +148,10 @@ final class TaskNamespaces {
     }
   }
 
-  /** Returns those that are new. */
+  /**
+   * Updates the table of each task. Returns the tasks whose tables were created from scratch,
+   * because they are new or their namespace or DNS redirection has changed.
+   */
   private List<LocalTask> changeTables(List<LocalTask> before, List<LocalTask> after) {
     Map<String, LocalTask> old = new LinkedHashMap<>();
     before.forEach(task -> old.put(task.id(), task));
@@ -183,7 +204,10 @@ final class TaskNamespaces {
     return changes;
   }
 
-  /** A task may end at any time, and its namespace with it: then there is nothing to change. */
+  /**
+   * Runs a change in a task's namespace, unless the namespace no longer exists. A task may exit at
+   * any time, so a failure is ignored if the namespace has disappeared in the meantime.
+   */
   static void unlessGone(NetworkNamespace namespace, Runnable change) {
     if (!namespace.exists()) {
       return;
@@ -198,7 +222,10 @@ final class TaskNamespaces {
     }
   }
 
-  /** Puts the interfaces of tasks on the bridges of their overlays, and sets their routes. */
+  /**
+   * Attaches the tasks' interfaces to the bridges of their overlay networks, and corrects their MAC
+   * addresses and default routes.
+   */
   void connect(List<LocalTask> tasks, KernelConfig config) {
     if (tasks.isEmpty()) {
       return;
@@ -230,14 +257,17 @@ final class TaskNamespaces {
     return found;
   }
 
-  /** What differs from a configuration that is meant to be in force. */
+  /**
+   * Returns the differences between the tasks' actual interfaces and tables and the given
+   * configuration.
+   */
   List<Difference> differences(KernelConfig config) {
     List<Difference> found = new ArrayList<>();
     Links ends = host.links();
     for (LocalTask task : config.tasks()) {
       List<Difference> ofTask = new ArrayList<>();
       unlessGone(task.namespace(), () -> ofTask.addAll(differences(task, ends, config)));
-      if (task.namespace().exists()) { // else it has ended, perhaps while it was looked at
+      if (task.namespace().exists()) { // Ignore a task that has exited, possibly during the check.
         found.addAll(ofTask);
       }
     }

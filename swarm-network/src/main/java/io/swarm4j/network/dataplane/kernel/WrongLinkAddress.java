@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A task's interface on an overlay whose link-layer address does not follow from its IP address, so
- * that other nodes do not reach it. Engines of version 28 choose one at random for a container that
- * is connected after its creation, whatever they are told.
+ * A task's overlay interface whose MAC address is not the one derived from its IP address, so that
+ * other nodes cannot reach the task. Docker Engine 28 ignores the requested MAC address and picks a
+ * random one for a container that is connected after its creation.
  */
 record WrongLinkAddress(String task, Link link, String intended) {
 
   /**
-   * Those of one task.
+   * Returns the interfaces of one task that have the wrong MAC address.
    *
-   * @param own the task's own interfaces
+   * @param own the interfaces in the task's namespace
    */
   static List<WrongLinkAddress> find(Links host, Links own, LocalTask task, KernelConfig config) {
     List<WrongLinkAddress> found = new ArrayList<>();
@@ -38,7 +38,10 @@ record WrongLinkAddress(String task, Link link, String intended) {
     return new Difference(place, intended, link.linkAddress());
   }
 
-  /** Sets it, and tells the neighbors, who may have heard of the other. */
+  /**
+   * Sets the correct MAC address and notifies the neighbors, which may have cached the wrong
+   * address.
+   */
   void cure(NamespaceTools inTask) {
     inTask.announceChangesOfLinkAddress(link.name());
     inTask.ip(List.of("link set " + link.name() + " address " + intended));

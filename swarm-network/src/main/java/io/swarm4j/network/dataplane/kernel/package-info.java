@@ -1,15 +1,17 @@
 /**
- * The data plane of a Linux node whose tasks have network namespaces of their own: bridges and
- * VXLAN devices carry the overlays, nftables balances.
+ * The data plane for a Linux node whose tasks have their own network namespaces. Bridges and VXLAN
+ * devices carry the overlay networks, and nftables balances the connections.
  *
- * <p>A {@link io.swarm4j.network.dataplane.kernel.KernelPlane} is told the whole of what shall be
- * by a {@link io.swarm4j.network.dataplane.kernel.KernelConfig}. Everything that it makes bears the
- * name {@code swarm4j}, or begins with {@code s4j} where names are short; nothing else is touched.
+ * <p>Start reading at {@link io.swarm4j.network.dataplane.kernel.KernelPlane}, which applies a
+ * complete desired state given as a {@link io.swarm4j.network.dataplane.kernel.KernelConfig}.
+ * {@link io.swarm4j.network.dataplane.kernel.KernelNode} computes that configuration from the
+ * swarm's state. Everything that the plane creates has {@code swarm4j} in its name, or the prefix
+ * {@code s4j} where names must be short. Devices and tables of other programs are left alone.
  *
- * <p>Balancing is done by flat maps: one element per endpoint and slot, so that a change costs as
- * many elements as it concerns. See {@code NatTable} for their shape.
+ * <p>Load balancing uses flat nftables maps with one element per slot, so the cost of an update is
+ * proportional to the change. {@code NatTable} describes the layout of the maps.
  *
- * <p>Programs do not need this package: a swarm sets up its data plane by itself.
+ * <p>Applications do not need this package, because a swarm sets up its data plane automatically.
  */
 @Internal
 @NullMarked
