@@ -11,7 +11,11 @@ import java.nio.file.Path;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
-/** Stands for a database that all members use: a file that refuses tokens of earlier holders. */
+/**
+ * Plays the role of a database that all members of the cluster share. The ledger is a file that
+ * rejects a write whose fencing token is lower than the highest token seen so far. This keeps out a
+ * member that has lost its lease.
+ */
 @Component
 class Ledger {
   private final Path entries;
@@ -22,7 +26,12 @@ class Ledger {
     highestToken = directory.resolve("ledger.token");
   }
 
-  /** Checks the token and writes in one step, as a transaction would. */
+  /**
+   * Appends an entry to the ledger. The token check and the write happen under one file lock, as
+   * they would in one database transaction.
+   *
+   * @throws IllegalStateException if a higher token has already been used
+   */
   synchronized void book(long token, String entry) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(highestToken.toFile(), "rw");
         FileLock lock = file.getChannel().lock()) {

@@ -10,7 +10,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** An application that runs alone, or as one of three members with the profile "cluster". */
+/**
+ * A Spring Boot application that runs either alone or, with the profile "cluster", as one of three
+ * cluster members.
+ */
 @SpringBootApplication
 @RestController
 public class Shop {

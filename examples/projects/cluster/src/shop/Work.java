@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** What the members share out among them. */
+/**
+ * The background work that the members of the cluster divide among themselves: a singleton, six
+ * shards, a scheduled job and a job on request.
+ */
 @Component
 class Work {
   private static final Logger LOG = LoggerFactory.getLogger(Work.class);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The same workers without Spring. */
+/** Shows how to declare a singleton, shards and jobs in plain Java, without Spring. */
 class PlainJavaTest {
 
   private static Workers workers() {
@@ -32,12 +32,15 @@ class PlainJavaTest {
   }
 
   private static void consume(int index, int count) throws InterruptedException {
-    Thread.sleep(Long.MAX_VALUE); // until the end of the lease interrupts it
+    Thread.sleep(Long.MAX_VALUE); // The thread is interrupted when the lease ends.
   }
 
   private static void report() {}
 
-  /** As one of three members; only compiled here. */
+  /**
+   * Starts this process as one of three cluster members. The method is an example that the test
+   * compiles but never calls.
+   */
   static SwarmNode member(Workers workers) {
     SwarmNode node =
         SwarmNode.builder(Path.of("/var/lib/shop"))

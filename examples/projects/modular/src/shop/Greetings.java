@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks each node of a swarm for a greeting. */
+/** Starts a swarm of three nodes and fetches a greeting through the published port of each node. */
 final class Greetings {
   private Greetings() {}
 

@@ -15,7 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The network's jar has Netty under other names, also in Netty's hints for native-image. */
+/**
+ * Checks that the GraalVM native-image hints in the network jar name only classes that exist. The
+ * jar relocates Netty to another package, so the class names in Netty's hints must be relocated
+ * too.
+ */
 class NativeImageTest {
   private static final String NETTY = "io.swarm4j.network.shaded.io.netty.";
 

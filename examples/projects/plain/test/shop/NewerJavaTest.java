@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Java warns of libraries that use native code or its own internals, each version of more. */
+/**
+ * Checks that the application prints no warnings on the newer JDKs that are installed. Each JDK
+ * version adds warnings about libraries that use native code or JDK internals.
+ */
 class NewerJavaTest {
   @Test
   void javaDoesNotWarnOfTheSwarm() throws Exception {

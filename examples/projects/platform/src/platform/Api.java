@@ -14,7 +14,9 @@ import java.util.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The HTTP API for tenants. Each chooses a token at sign-up, and sends it with every request. */
+/**
+ * The HTTP API for tenants. Each tenant chooses a token at sign-up and sends it with every request.
+ */
 record Api(Platform platform) implements HttpHandler {
   private static final String NAME = "([a-z][a-z0-9]{0,30})";
   private static final Pattern PATH = Pattern.compile("/" + NAME + "(?:/" + NAME + "(/\\w+)?)?");
@@ -83,11 +85,14 @@ record Api(Platform platform) implements HttpHandler {
   }
 
   private static int status(Exception refused) {
-    return refused instanceof InvalidSpecException || refused instanceof JacksonException ? 400
-        : refused instanceof PermissionDeniedException ? 403
-        : refused instanceof NotFoundException ? 404
-        : refused instanceof ConflictException ? 409
-        : refused instanceof UnavailableException ? 503
-        : 500;
+    return refused instanceof InvalidSpecException || refused instanceof JacksonException
+        ? 400
+        : refused instanceof PermissionDeniedException
+            ? 403
+            : refused instanceof NotFoundException
+                ? 404
+                : refused instanceof ConflictException
+                    ? 409
+                    : refused instanceof UnavailableException ? 503 : 500;
   }
 }

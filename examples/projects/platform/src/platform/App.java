@@ -2,9 +2,20 @@ package platform;
 
 import java.time.Instant;
 
-/** An app, with its count of {@code connections} when it was last {@code checked} for use. */
+/**
+ * The stored record of a tenant's app.
+ *
+ * @param asleep whether the app is scaled to zero because it was idle
+ * @param checked when the app was last checked for idleness
+ * @param connections the app's total number of connections at that check, or -1 if it has not been
+ *     checked since it was deployed or woken
+ */
 record App(
-    String tenant, String name, Platform.Release release, boolean asleep, Instant checked,
+    String tenant,
+    String name,
+    Platform.Release release,
+    boolean asleep,
+    Instant checked,
     long connections) {
 
   static String host(String tenant, String name) {

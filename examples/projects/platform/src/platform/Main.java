@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 
-/** One of the three processes. Arguments: DATA LISTEN MEMBER,MEMBER,MEMBER API-PORT ROUTER-PORT. */
+/**
+ * Starts one of the platform's three processes. The arguments are {@code DATA_DIR LISTEN_ADDRESS
+ * MEMBER,MEMBER,MEMBER API_PORT ROUTER_PORT}.
+ */
 public final class Main {
   public static void main(String[] args) throws IOException {
     serve(args, start(args, Shop.images()));
@@ -22,7 +25,8 @@ public final class Main {
         .listen(args[1])
         .members(List.of(args[2].split(",")))
         .secret(System.getenv("PLATFORM_SECRET"))
-        .images(images) // Java tasks are not isolated: real tenants need containers
+        // Java tasks are not isolated from each other. Real tenants need containers.
+        .images(images)
         .admission(Admission.restricted().exceptDefaultScope().onAnyRuntime())
         .start();
   }

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/** What tenants can do. All state is in the swarm, so any process serves any request. */
+/**
+ * Implements the operations that tenants can request. All state is stored in the swarm, so any
+ * process can serve any request.
+ */
 final class Platform {
   static final int APP_PORT = 8080;
   private static final ScopeQuota QUOTA = ScopeQuota.NONE.withCpus(4).withMemory(4L << 30);
@@ -19,7 +22,11 @@ final class Platform {
 
   record Tenant(String tokenHash) {}
 
-  /** The {@code migration} is an image, too; null for that of the app. */
+  /**
+   * A version of an app that a tenant deploys.
+   *
+   * @param migration the image that runs the migration, or null to use the app's own image
+   */
   record Release(String image, String migration, int replicas) {
     Release {
       if (image == null || replicas < 1) {
@@ -32,8 +39,8 @@ final class Platform {
 
   final Swarm swarm;
   final Records<Tenant> tenants;
-  final Records<App> apps; // by host name
-  final Records<Bill> bills; // by tenant
+  final Records<App> apps; // The key is the app's host name.
+  final Records<Bill> bills; // The key is the tenant's name.
 
   Platform(Swarm swarm) {
     this.swarm = swarm;
@@ -42,28 +49,43 @@ final class Platform {
     bills = swarm.records("bill", JsonCodec.of(Bill.class));
   }
 
-  /** Does nothing if the name is taken. */
+  /**
+   * Creates a tenant with its scope and an empty bill. Does nothing if the name is already taken.
+   */
   void signUp(String name, Tenant tenant) {
-    swarm.transact(UUID.randomUUID().toString(), tx -> {
-      if (tx.get(tenants, name).isEmpty()) {
-        tx.put(tenants, name, tenant);
-        tx.applyScope(name, QUOTA).ownedBy(tenants, name);
-        tx.put(bills, name, Bill.empty(tx.now())).ownedBy(tenants, name);
-      }
-    });
+    swarm.transact(
+        UUID.randomUUID().toString(),
+        tx -> {
+          if (tx.get(tenants, name).isEmpty()) {
+            tx.put(tenants, name, tenant);
+            tx.applyScope(name, QUOTA).ownedBy(tenants, name);
+            tx.put(bills, name, Bill.empty(tx.now())).ownedBy(tenants, name);
+          }
+        });
   }
 
-  /** Stores a release whole, and once for each request id. The swarm carries it out. */
+  /**
+   * Stores a release and applies its services in one transaction. The swarm then rolls the release
+   * out. A repeated request with the same id takes effect only once.
+   */
   void deploy(String requestId, String tenant, String name, Release release) {
     String host = App.host(tenant, name);
-    swarm.transact(tenant + "/" + requestId, host + " " + release, tx -> {
-      App app = new App(tenant, name, release, false, tx.now(), -1);
-      tx.put(apps, host, app).ownedBy(tenants, tenant);
-      apply(app, tx); // here too, so that a refusal reaches the tenant
-    });
+    swarm.transact(
+        tenant + "/" + requestId,
+        host + " " + release,
+        tx -> {
+          App app = new App(tenant, name, release, false, tx.now(), -1);
+          tx.put(apps, host, app).ownedBy(tenants, tenant);
+          // The Sleep controller also applies the app, but only here can a rejection reach the
+          // tenant.
+          apply(app, tx);
+        });
   }
 
-  /** The services of an app, made from its record alone. */
+  /**
+   * Creates or updates the migration job and the web service of an app. Both specs are derived from
+   * the app's record alone.
+   */
   void apply(App app, SwarmTransaction tx) {
     String host = App.host(app.tenant(), app.name());
     ServiceSpec migration = migration(app.name() + "-migrate", app.release());
@@ -72,7 +94,10 @@ final class Platform {
     tx.in(app.tenant()).apply(app.asleep() ? web.withReplicas(0) : web).ownedBy(apps, host);
   }
 
-  /** It is never restarted, so it runs at most once for a release. */
+  /**
+   * Returns the spec of the migration job. The job's task is never restarted, so the migration runs
+   * at most once per release.
+   */
   private static ServiceSpec migration(String name, Release release) {
     String image = release.migration() == null ? release.image() : release.migration();
     RestartPolicy never = RestartPolicy.DEFAULT.withCondition(RestartPolicy.RestartCondition.NONE);
@@ -99,7 +124,10 @@ final class Platform {
         .withUpdate(policy);
   }
 
-  /** The services of one tenant; no name given to them reaches those of another. */
+  /**
+   * Returns the services API of a tenant's scope. The API cannot reach the services of other
+   * tenants.
+   */
   Services servicesOf(String tenant) {
     return swarm.scopes().open(tenant).services();
   }
@@ -120,7 +148,11 @@ final class Platform {
     return new Status(image, stage(service), running, servicesOf(tenant).explain(name).toString());
   }
 
-  /** JOBS, CANARIES, READY for promotion, FAILED, ROLLING, or DONE if no release is under way. */
+  /**
+   * Returns the stage of the service's current release. A held release is in stage JOBS, CANARIES,
+   * READY (for promotion) or FAILED. Otherwise the stage is ROLLING during the roll-out, and DONE
+   * if no release is in progress.
+   */
   static String stage(Service service) {
     if (service.hold() != null) {
       return service.hold().stage().name();
@@ -135,7 +167,10 @@ final class Platform {
         tx -> tx.get(apps, host).ifPresent(app -> tx.put(apps, host, app.awake(tx.now()))));
   }
 
-  /** Every process registers the controllers; the swarm runs them in the one that leads. */
+  /**
+   * Registers the controllers that put idle apps to sleep and update the bills. Every process calls
+   * this method, but the swarm runs the controllers only on the leader.
+   */
   void control(Duration idle) {
     swarm.control(apps, new Sleep(this, idle));
     swarm.control(bills, new Billing(this));

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.concurrent.*;
 import java.util.regex.*;
 
-/** Passes each connection to the app that its first request names, and wakes that if it sleeps. */
+/**
+ * Forwards each connection to the app named in the Host header of its first request, and wakes the
+ * app if it is asleep.
+ */
 final class Router {
   private static final Pattern HOST = Pattern.compile("\r\nhost: *([^:\\s]+)");
 
@@ -44,17 +47,21 @@ final class Router {
         }
         task.setSoTimeout(60_000);
         task.getOutputStream().write(head.getBytes(ISO_8859_1));
-        threads.submit(() -> {
-          client.getInputStream().transferTo(task.getOutputStream());
-          task.shutdownOutput();
-          return null;
-        });
+        threads.submit(
+            () -> {
+              client.getInputStream().transferTo(task.getOutputStream());
+              task.shutdownOutput();
+              return null;
+            });
         return task.getInputStream().transferTo(client.getOutputStream());
       }
     }
   }
 
-  /** Null if there is no such app, or none of its tasks gets ready in 20 s. */
+  /**
+   * Opens a connection to a task of the app, waking the app if necessary. Returns null if there is
+   * no such app, or if none of its tasks becomes ready within 20 seconds.
+   */
   private Socket connect(String host) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     for (App app; (app = find(host)) != null && System.nanoTime() - end < 0; ) {
@@ -70,13 +77,17 @@ final class Router {
     return null;
   }
 
-  /** The map needs no leader, but may not have an app yet that was deployed a moment ago. */
+  /**
+   * Returns the app with this host name, or null if there is none. The local map is checked first
+   * because it works without a leader. The map may not yet contain an app that was just deployed,
+   * so the stored records are the fallback.
+   */
   private App find(String host) {
     App known = routes.get(host);
     return known != null ? known : platform.apps.find(host).map(it -> it.value()).orElse(null);
   }
 
-  /** The request line and headers, at most 16 KiB of them. */
+  /** Reads the request line and the headers of an HTTP request, up to 16 KiB. */
   static String head(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     for (int next; head.length() < 16_384 && (next = in.read()) >= 0; ) {

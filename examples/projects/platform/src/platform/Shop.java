@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.agent.jvm.JvmTask;
 
-/** A tenant's app in three versions. The migration of the third fails. */
+/** A sample tenant app in three versions. The migration of version 3 always fails. */
 final class Shop {
   static JvmImages images() {
     return JvmImages.builder()
@@ -25,10 +25,12 @@ final class Shop {
   }
 
   static void serve(JvmTask task, String text) throws Exception {
-    task.serve(Platform.APP_PORT, client -> {
-      Router.head(client.getInputStream());
-      client.getOutputStream().write(("HTTP/1.0 200 OK\r\n\r\n" + text + "\n").getBytes(UTF_8));
-    });
+    task.serve(
+        Platform.APP_PORT,
+        client -> {
+          Router.head(client.getInputStream());
+          client.getOutputStream().write(("HTTP/1.0 200 OK\r\n\r\n" + text + "\n").getBytes(UTF_8));
+        });
     task.awaitStop();
   }
 }

@@ -6,14 +6,17 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.UsageReport;
 import java.time.Duration;
 
-/** Scales an app to zero after an {@code idle} period without connections, and back when woken. */
+/**
+ * A controller that scales an app to zero after an {@code idle} period without connections, and
+ * scales it back up when the app is woken.
+ */
 record Sleep(Platform platform, Duration idle) implements Controller {
 
   @Override
   public void reconcile(String host, SwarmTransaction tx) {
     App app = tx.get(platform.apps, host).orElse(null);
     if (app == null) {
-      return; // its services have gone with it
+      return; // The app was deleted, and its services were deleted with it.
     }
     if (!app.asleep() && !tx.now().isBefore(app.checked().plus(idle))) {
       Service service = tx.in(app.tenant()).service(app.name()).orElseThrow();

@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import platform.Platform.Release;
 
-/** The platform's own logic on virtual time, where an hour with faults takes a moment. */
+/**
+ * Tests the platform's controllers on a simulated swarm. Time is virtual, so an hour with faults
+ * takes only a moment.
+ */
 class ControllersTest {
   private static final Duration IDLE = ofMinutes(5);
   private static final String HOST = App.host("acme", "shop");
@@ -29,7 +32,7 @@ class ControllersTest {
     }
   }
 
-  /** A platform on which one tenant runs two tasks of {@code shop:1}. */
+  /** Returns a platform on which one tenant runs two tasks of {@code shop:1}. */
   private static Platform launch(SimulatedSwarm sim) {
     Platform platform = new Platform(sim.swarm());
     platform.control(IDLE);
@@ -95,7 +98,7 @@ class ControllersTest {
 
     platform.deploy("second", "acme", "shop", bad);
     sim.pass(ofSeconds(30));
-    platform.deploy("second", "acme", "shop", bad); // the same request again
+    platform.deploy("second", "acme", "shop", bad); // This repeats the request with the same id.
 
     assertThat(platform.status("acme", "shop").stage()).isEqualTo("DONE");
     assertThat(running(platform)).containsExactly("shop:1", "shop:1");
@@ -105,9 +108,10 @@ class ControllersTest {
     platform.wake(HOST);
     sim.pass(ofSeconds(30));
     assertThat(running(platform)).containsExactly("shop:1", "shop:1");
-    assertThat(platform.servicesOf("acme").tasks("shop-migrate")).hasSize(2); // one for each release
+    // The migration ran once for each of the two releases.
+    assertThat(platform.servicesOf("acme").tasks("shop-migrate")).hasSize(2);
 
-    platform.deploy("third", "acme", "shop", bad); // a new request tries again
+    platform.deploy("third", "acme", "shop", bad); // A new request id retries the release.
     assertThat(platform.status("acme", "shop").stage()).isEqualTo("JOBS");
   }
 

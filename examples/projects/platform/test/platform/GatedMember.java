@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.util.Scanner;
 
 /**
- * A process of the platform with apps that a test can stop in each step of a release. A task of
- * {@code shop:7} adds a line to the file {@code migrate-7} or {@code serve-7}, and then waits while
- * {@code migrate-7.closed} or {@code serve-7.closed} exists.
+ * A platform process whose apps a test can block at each step of a release. For example, a task of
+ * {@code shop:7} appends a line to the file {@code migrate-7} or {@code serve-7}, and then waits
+ * for as long as {@code migrate-7.closed} or {@code serve-7.closed} exists.
  */
 final class GatedMember {
   static final int VERSIONS = 500;
@@ -45,7 +45,10 @@ final class GatedMember {
     }
   }
 
-  /** Says for each line of the input whether this process leads, and ends with the test's JVM. */
+  /**
+   * Answers each line on standard input by printing whether this process is the leader. Halts the
+   * process when the input ends, so that it does not outlive the test's JVM.
+   */
   private static void answerTheTest(SwarmNode node) {
     for (Scanner in = new Scanner(System.in); in.hasNextLine(); in.nextLine()) {
       System.out.println("leads: " + leads(node));

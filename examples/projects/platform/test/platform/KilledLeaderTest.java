@@ -13,14 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills the leading process, with the tasks in it, in each step of a release under load. {@code
- * -Dplatform.rounds=10} repeats the steps, and adds the moments after a deployment and an abort.
+ * Kills the leader's process, including its tasks, at each step of a release under load. By default
+ * the test covers the first four steps once. With {@code -Dplatform.rounds=10} it covers all steps
+ * ten times, including the moments just after a deployment and an abort.
  */
 class KilledLeaderTest {
   private static final int ROUNDS = Integer.getInteger("platform.rounds", 0);
   private static final String SHOP = "/acme/shop";
 
-  /** When the leader dies. */
+  /** The step of a release at which the test kills the leader. */
   private enum Step {
     MIGRATION_RUNS,
     CANARY_STARTS,
@@ -36,7 +37,10 @@ class KilledLeaderTest {
   private String stable = "shop:1";
   private JsonNode bill;
 
-  /** Bounds for the connections on the bill, over all steps so far. */
+  /**
+   * The lower bound for the number of connections on the bill, summed over all steps so far. The
+   * upper bound is {@code most}.
+   */
   private long least;
 
   private long most;
@@ -54,7 +58,8 @@ class KilledLeaderTest {
 
       for (int i = 0; i < (ROUNDS == 0 ? 4 : ROUNDS * Step.values().length); i++) {
         Step step = Step.values()[i % Step.values().length];
-        // On an overloaded machine a release can lose a node, and be aborted, before its step.
+        // On an overloaded machine a release can lose a node and be aborted before it reaches the
+        // step, so retry.
         for (int attempt = 1; !release(step); attempt++) {
           assertThat(attempt).as("releases that ended before " + step).isLessThan(3);
         }
@@ -74,7 +79,10 @@ class KilledLeaderTest {
     members.await("the first release", () -> status(app), KilledLeaderTest::isWhole);
   }
 
-  /** Returns false if the release was over before the step. */
+  /**
+   * Deploys a new version, kills the leader at the given step, and checks the release and the bill
+   * afterwards. Returns false if the release ended before it reached the step.
+   */
   private boolean release(Step step) throws Exception {
     String image = "shop:" + ++version;
     Load load = new Load(members, "shop.acme.localhost");
@@ -92,8 +100,9 @@ class KilledLeaderTest {
           members.call("POST", SHOP + "/abort");
         }
         members.kill(leader);
-        least -= load.begun.get() - sampled; // since the last sample
-        // The step lasts until another process leads.
+        // Connections since the last usage sample may be lost with the leader. The release stays at
+        // its step until another process becomes the leader.
+        least -= load.begun.get() - sampled;
         members.await("a new leader", () -> status(SHOP), it -> it.has("stage"));
         members.start(leader);
       }
@@ -106,7 +115,7 @@ class KilledLeaderTest {
       members.awaitAll();
     }
 
-    // A client that has missed its answer sends the request again.
+    // Repeat the deployment, as a client does that has not received a response.
     assertThat(deploy(SHOP, version).status()).isEqualTo(200);
     least += load.answered.get();
     most += load.begun.get();
@@ -120,7 +129,11 @@ class KilledLeaderTest {
     return reached;
   }
 
-  /** Takes a release to a step in which it stays, or to the moment before one that passes. */
+  /**
+   * Advances a release to the given step, and returns false if the release ends first. {@code
+   * JUST_DEPLOYED} and {@code JUST_ABORTED} last only a moment, so for these steps the method stops
+   * just before the request.
+   */
   private boolean advanceTo(Step step) throws Exception {
     if (step == Step.JUST_DEPLOYED) {
       return true;
@@ -151,7 +164,10 @@ class KilledLeaderTest {
     return !stage().equals("DONE");
   }
 
-  /** Promotes the release when it waits for that, and returns the status once it is over. */
+  /**
+   * Waits until the release has ended and returns the app's status. Promotes the release if it is
+   * waiting for promotion.
+   */
   private JsonNode finish(Step step) throws InterruptedException {
     return members.await(
         "the end of the release after " + step,
@@ -170,7 +186,10 @@ class KilledLeaderTest {
         && status.get("running").toString().equals("[" + image + "," + image + "," + image + "]");
   }
 
-  /** Waits for a number of connections on the bill, in which nothing may fall meanwhile. */
+  /**
+   * Waits until the bill shows at least this many connections, and returns the number that it
+   * shows. Also asserts that no total on the bill decreases in the meantime.
+   */
   private long awaitBill(long connections) throws InterruptedException {
     members.await(
         connections + " connections on the bill",
@@ -211,7 +230,10 @@ class KilledLeaderTest {
     return directory.resolve(kind + "-" + version + ".closed");
   }
 
-  /** How many tasks of the newest release have begun to migrate, or to serve. */
+  /**
+   * Returns how many tasks of the newest release have started the given phase, "migrate" or
+   * "serve".
+   */
   private int tasks(String kind) throws IOException {
     Path file = directory.resolve(kind + "-" + version);
     return Files.exists(file) ? Files.readAllLines(file).size() : 0;

@@ -8,7 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Three clients that visit an app until they are closed. */
+/** Runs three clients that send requests to an app until this object is closed. */
 final class Load implements AutoCloseable {
   final AtomicLong begun = new AtomicLong();
   final AtomicLong answered = new AtomicLong();
@@ -39,11 +39,11 @@ final class Load implements AutoCloseable {
         answered.incrementAndGet();
       }
     } catch (IOException dead) {
-      // the router or the task was in the process that was killed
+      // The router or the task was in the process that was killed.
     }
   }
 
-  /** Waits for the visits that are under way. */
+  /** Stops the clients and waits for their requests in progress. */
   @Override
   public void close() throws InterruptedException {
     closed = true;

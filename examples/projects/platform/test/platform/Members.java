@@ -23,10 +23,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** The three processes of a platform, as its clients and its operator see them. */
+/**
+ * Runs the three processes of a platform, and lets a test send them requests, kill them and restart
+ * them.
+ */
 final class Members implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final int PORTS = 5; // three for the swarm, the API, the router
+  // Each member has three ports for the swarm, one for the API and one for the router.
+  private static final int PORTS = 5;
   private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
 
   private final HttpClient http =
@@ -44,7 +48,10 @@ final class Members implements AutoCloseable {
     }
   }
 
-  /** Below the ports that the kernel hands out, so that a dead member's stay free. */
+  /**
+   * Returns the first of a block of free ports for all members. The block lies below the kernel's
+   * ephemeral range, so that the ports of a killed member stay free.
+   */
   private static int freePorts() {
     while (true) {
       int first = ThreadLocalRandom.current().nextInt(12_000, 29_000);
@@ -54,7 +61,7 @@ final class Members implements AutoCloseable {
         }
         return first;
       } catch (IOException taken) {
-        // try others
+        // A port of this block is in use, so try another block.
       }
     }
   }
@@ -109,12 +116,12 @@ final class Members implements AutoCloseable {
     return -1;
   }
 
-  /** As {@code kill -9}. */
+  /** Kills a member's process, like {@code kill -9}, and waits for it to exit. */
   void kill(int member) throws InterruptedException {
     processes[member].destroyForcibly().waitFor();
   }
 
-  /** Returns when every process answers from the swarm's state. */
+  /** Waits until every process can read the swarm's state and answer API requests. */
   void awaitAll() throws InterruptedException {
     for (int i = 0; i < 3; i++) {
       int member = i;
@@ -122,7 +129,10 @@ final class Members implements AutoCloseable {
     }
   }
 
-  /** Sends a request to any process, and again until one knows the outcome. */
+  /**
+   * Sends an API request to a random process, and retries while the request fails with an exception
+   * or status 503.
+   */
   Answer call(String method, String path, String body, String key) throws InterruptedException {
     return await(
         method + " " + path,
@@ -147,7 +157,10 @@ final class Members implements AutoCloseable {
     return new Answer(response.statusCode(), new ObjectMapper().readTree(response.body()));
   }
 
-  /** The answer to a visit of an app through the router of any process. */
+  /**
+   * Sends a request to an app through the router of a random process, and returns the raw HTTP
+   * response.
+   */
   String visit(String host) throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(LOCAL, port(ThreadLocalRandom.current().nextInt(3), 4)));
@@ -159,7 +172,10 @@ final class Members implements AutoCloseable {
     }
   }
 
-  /** Looks until the result is good; an exception counts as a bad result. */
+  /**
+   * Polls {@code look} until its result satisfies {@code good}, and returns that result. An
+   * exception counts as an unsatisfactory result.
+   */
   <T> T await(String what, Callable<T> look, Predicate<T> good) throws InterruptedException {
     Object last = null;
     for (long end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {

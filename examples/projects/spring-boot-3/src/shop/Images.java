@@ -6,7 +6,7 @@ import io.swarm4j.agent.jvm.JvmImage;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What the tasks of the swarm run; an image has the name of its bean. */
+/** Defines the images that the swarm's tasks run. Each image is named after its bean. */
 @Configuration
 class Images {
 

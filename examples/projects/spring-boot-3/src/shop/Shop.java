@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A web application with a swarm in it. */
+/** A Spring Boot web application with an embedded swarm. */
 @SpringBootApplication
 @RestController
 public class Shop {

@@ -5,7 +5,10 @@ import io.swarm4j.junit.SwarmSetup;
 import io.swarm4j.model.ClusterSpec;
 import java.time.Duration;
 
-/** A swarm that replaces the tasks of a lost node sooner than Docker does. */
+/**
+ * Configures a swarm with a failover time of five seconds, so that it replaces the tasks of a lost
+ * node sooner than Docker does.
+ */
 final class QuickFailover implements SwarmSetup {
   @Override
   public void inJvm(Swarm.Builder swarm) {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A customer of the shop, who uses the gateway's published port. */
+/** An HTTP client that calls the shop through the gateway's published port. */
 final class Shop {
   private final HttpClient client = HttpClient.newHttpClient();
   private final URI gateway;
@@ -19,7 +19,7 @@ final class Shop {
     gateway = swarm.services().uri("shop_gateway", 8080);
   }
 
-  /** The answer to a request, whatever its status. */
+  /** Sends a request and returns the response, whatever its status code. */
   HttpResponse<String> send(String method, String path, Duration timeout)
       throws IOException, InterruptedException {
     return client.send(
@@ -34,12 +34,14 @@ final class Shop {
     return successful(send("GET", path, Duration.ofSeconds(60)));
   }
 
-  /** The order as JSON. */
+  /** Places an order and returns it as JSON. */
   String order(String item) throws IOException, InterruptedException {
     return successful(send("POST", "/orders?item=" + item, Duration.ofSeconds(60)));
   }
 
-  /** What zk1, zk2 and zk3 are: leader, follower or none. */
+  /**
+   * Returns the roles of zk1, zk2 and zk3, in that order. Each is "leader", "follower" or "none".
+   */
   List<String> zooKeeperModes() throws IOException, InterruptedException {
     List<String> modes = new ArrayList<>();
     for (String member : List.of("zk1", "zk2", "zk3")) {

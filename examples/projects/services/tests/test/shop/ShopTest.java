@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The whole shop runs once for all of these tests, on three nodes. */
+/**
+ * Tests the whole shop on a swarm of three nodes. The stack is deployed once and shared by all
+ * tests.
+ */
 @SwarmTest(kind = IN_JVM, stack = "shop.yml", setup = QuickFailover.class, awaitSeconds = 300)
 class ShopTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -41,7 +44,7 @@ class ShopTest {
     swarm.services().update("shop_orders", spec -> spec.withEnv("SHOP_RELEASE", "2"));
     var update = swarm.services().awaitConvergedAsync("shop_orders", LIMIT).toCompletableFuture();
     while (!update.isDone()) {
-      confirmed.add(shop.order("cup")); // a request that fails ends the test
+      confirmed.add(shop.order("cup")); // A failed request throws and fails the test.
       Thread.sleep(50);
     }
 
@@ -62,7 +65,8 @@ class ShopTest {
             .findFirst()
             .orElseThrow();
 
-    faults.powerOff(swarm.nodes().get(victim.toString()).hostname()); // until the test ends
+    // The node stays off until the test ends.
+    faults.powerOff(swarm.nodes().get(victim.toString()).hostname());
     await().atMost(LIMIT).until(() -> swarm.view().node(victim).status().state() == NodeState.DOWN);
     swarm.stacks().awaitConverged("shop", LIMIT);
 
@@ -93,7 +97,10 @@ class ShopTest {
     assertThat(shop.zooKeeperModes().get(leader)).isEqualTo("follower");
   }
 
-  /** The bug is a missing time-out. Crashes and resets do not show it, because they are answers. */
+  /**
+   * Shows that only a partition reveals the gateway's missing timeout. After a crash or a reset the
+   * gateway gets an error immediately, so it does not wait.
+   */
   @Test
   void onlyAPartitionShowsThatTheGatewayWaitsForEver(Swarm swarm, Faults faults) throws Exception {
     Shop shop = new Shop(swarm);
@@ -117,7 +124,7 @@ class ShopTest {
     try (var cut = faults.between("gateway", "orders").partition()) {
       assertThat(shop.send("GET", "/release", LIMIT).statusCode()).isEqualTo(504);
     } finally {
-      swarm.services().rollback("shop_gateway"); // the other tests have this swarm, too
+      swarm.services().rollback("shop_gateway"); // The other tests share this swarm.
     }
   }
 

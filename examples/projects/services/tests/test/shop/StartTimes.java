@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Prints how long programs take to start in a swarm and without one. The build does not run it:
- * {@code mvn verify -Dtest=StartTimes -Dsurefire.failIfNoSpecifiedTests=false -Drounds=5}.
+ * Prints how long programs take to start with and without a swarm. The build does not run this
+ * class. Run it with {@code mvn verify -Dtest=StartTimes -Dsurefire.failIfNoSpecifiedTests=false
+ * -Drounds=5}.
  */
 class StartTimes {
   private static final int ROUNDS = Integer.getInteger("rounds", 3);
@@ -37,7 +38,10 @@ class StartTimes {
 
   @TempDir Path folder;
 
-  /** Listens, and tells each client how many milliseconds its JVM took to get there. */
+  /**
+   * A server that tells each client how many milliseconds passed from the start of its JVM until it
+   * was listening.
+   */
   public static final class Stopwatch {
     public static void main(String[] args) throws IOException {
       try (ServerSocket server = new ServerSocket(Integer.parseInt(args[0]))) {
@@ -82,7 +86,10 @@ class StartTimes {
         plain, withAgent, median(withAgent) - median(plain));
   }
 
-  /** The first round has the price of a cold JVM, as the first test of a build has. */
+  /**
+   * Compares the start time of the whole stack in a swarm with that of the same programs started
+   * directly. The first round includes the cost of a cold JVM, as the first test of a build does.
+   */
   @Test
   void ofTheStack() throws Exception {
     List<Long> inSwarm = new ArrayList<>();
@@ -112,7 +119,10 @@ class StartTimes {
     }
   }
 
-  /** The programs of shop.yml, each on a free port of its own. */
+  /**
+   * Starts the programs of shop.yml as plain processes on free ports, and returns the milliseconds
+   * until all of them listen.
+   */
   private long sideBySide() throws Exception {
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -147,7 +157,7 @@ class StartTimes {
             Map.of("ZOO_MY_ID", "" + id, "ZOO_SERVERS", ensemble, "ZOO_TICK_TIME", "1000");
         all.add(small(env, "-cp", CLASS_PATH, ZooKeeperImage.class.getName()));
       }
-      awaitPort(ports.get(0)); // as depends_on does
+      awaitPort(ports.get(0)); // Wait for the database, as depends_on does in the stack.
       for (int port : ports.subList(3, 5)) {
         String url = "--spring.datasource.url=jdbc:h2:tcp://localhost:" + db + "/shop";
         all.add(small(Map.of(), "-jar", jar("orders"), "--server.port=" + port, url));

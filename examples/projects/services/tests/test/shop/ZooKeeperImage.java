@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** Does what the entrypoint of ZooKeeper's image does: writes two files, and starts the server. */
+/**
+ * Imitates the entrypoint of the ZooKeeper image. It writes {@code myid} and {@code zoo.cfg} from
+ * environment variables, and then starts the server.
+ */
 public final class ZooKeeperImage {
   private ZooKeeperImage() {}
 

@@ -56,7 +56,10 @@ final class Payments {
     return "booked";
   }
 
-  /** The payments that are booked, but that no consumer will ever see. */
+  /**
+   * Returns the ids of the payments that are booked in PostgreSQL but missing from the Kafka topic,
+   * so that no consumer will ever see them.
+   */
   Set<String> unpublished() throws SQLException {
     Set<String> ids = new TreeSet<>();
     try (Connection connection = DriverManager.getConnection(database);
@@ -79,7 +82,10 @@ final class Payments {
     return ids;
   }
 
-  /** The topic's only partition, as one of the brokers sees it. */
+  /**
+   * Returns the leader and the replicas of the topic's only partition, as reported by one of the
+   * brokers.
+   */
   TopicPartitionInfo partition() throws ExecutionException, InterruptedException {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers))) {
       return admin

@@ -44,7 +44,8 @@ class PaymentsTest {
 
     try (var cut = faults.partition(List.of("kafka-" + leader), others)) {
       assertEquals("booked", ask("/pay/quickly?acks-1"));
-      ask("/pay/safely?acks-all"); // refused, or booked by the next leader
+      // This payment is either rejected or acknowledged by the next leader.
+      ask("/pay/safely?acks-all");
       awaitAnswer("/leader", id -> id.matches("\\d") && !id.equals(leader));
     }
 

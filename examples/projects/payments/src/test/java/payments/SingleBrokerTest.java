@@ -11,7 +11,10 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeAll;
 
-/** A broker with a listener for tasks and one for the test, and Kafka's tools in the file. */
+/**
+ * Tests a compose file with a single Kafka broker, in which a task creates a topic with Kafka's
+ * command-line tools. The broker has one listener for tasks and one for the test.
+ */
 class SingleBrokerTest {
   @BeforeAll
   static void chooseThePortOfTheFile() throws IOException {

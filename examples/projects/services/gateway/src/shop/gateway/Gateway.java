@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executors;
 
-/** The shop's entrance: passes requests on to the orders, and shows how ZooKeeper's members are. */
+/**
+ * The shop's entry point. It forwards requests to the orders service, and reports the role of each
+ * ZooKeeper member.
+ */
 public final class Gateway {
   private static final Map<String, String> ENV = System.getenv();
   private static final URI ORDERS =
@@ -43,7 +46,8 @@ public final class Gateway {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(ORDERS + exchange.getRequestURI().toString()))
             .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.noBody());
-    // Without this variable the gateway has a bug, on purpose: java.net.http waits for ever.
+    // Without ORDERS_TIMEOUT the gateway has a deliberate bug. The JDK's HTTP client has no default
+    // timeout, so a request can wait forever.
     if (ENV.containsKey("ORDERS_TIMEOUT")) {
       request.timeout(Duration.parse(ENV.get("ORDERS_TIMEOUT")));
     }
@@ -59,7 +63,10 @@ public final class Gateway {
     }
   }
 
-  /** What a member says it is: leader, follower, or else "none". */
+  /**
+   * Returns the role that a ZooKeeper member reports: "leader" or "follower". Returns "none" if the
+   * member is unreachable or reports no role.
+   */
   private static String mode(String member) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(member, 2181), MEMBER_MILLIS);

@@ -8,7 +8,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
-/** Numbers that no two replicas hand out twice: those of ZooKeeper's sequential nodes. */
+/**
+ * Generates order numbers that are unique across all replicas, by creating sequential nodes in
+ * ZooKeeper.
+ */
 @Component
 class OrderNumbers {
   private static final String PREFIX = "/order-";

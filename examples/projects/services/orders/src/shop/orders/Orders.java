@@ -18,7 +18,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import shop.prices.Prices;
 
-/** Takes orders: the price comes by gRPC, the number from ZooKeeper, and H2 keeps both. */
+/**
+ * The orders service. For each order it gets the price over gRPC and the order number from
+ * ZooKeeper, and stores the order in H2.
+ */
 @SpringBootApplication
 @RestController
 public class Orders {
@@ -52,7 +55,10 @@ public class Orders {
     return order;
   }
 
-  /** A node that has lost power closes no connection, so a silent one has to be given up. */
+  /**
+   * Returns the price of an item in cents, with up to three attempts. A node that loses power does
+   * not close its connections, so each attempt has a deadline and a failed connection is discarded.
+   */
   private int quote(String item) {
     for (int attempt = 1; ; attempt++) {
       CallOptions patient =
@@ -63,7 +69,7 @@ public class Orders {
         if (attempt == 3) {
           throw unanswered;
         }
-        prices.enterIdle(); // the next call connects anew
+        prices.enterIdle(); // The next call opens a new connection.
       }
     }
   }

@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** A gRPC service that knows what an item costs. Its messages are texts, so it needs no protoc. */
+/**
+ * A gRPC service that returns the price of an item. Its messages are plain strings, so the build
+ * does not need protoc.
+ */
 public final class Prices {
 
-  /** Takes the name of an item, and returns its price in cents. */
+  /** The gRPC method that takes the name of an item and returns its price in cents. */
   public static final MethodDescriptor<String, String> QUOTE =
       MethodDescriptor.newBuilder(new Text(), new Text())
           .setType(MethodDescriptor.MethodType.UNARY)
