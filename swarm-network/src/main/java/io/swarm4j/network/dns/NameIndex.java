@@ -21,20 +21,27 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which services have which name on which network; immutable.
+ * An immutable index from network and name to the services that have that name or alias on the
+ * network.
  *
- * <p>It depends on services and networks only: changes of tasks, which are far more frequent, leave
- * it as it is.
+ * <p>The index depends only on services and networks, so it can be reused after changes of tasks,
+ * which are far more frequent.
  */
 final class NameIndex {
   private final State origin;
   private final Map<NetworkId, Map<String, List<ServiceId>>> names;
 
-  /** The services that choose host names, by how these begin. */
+  /**
+   * The services whose specs set a host name, keyed by the prefix that the host names of all their
+   * tasks share.
+   */
   private final Map<String, Set<ServiceId>> hosts;
 
   /**
-   * @param origin what the names were read from, or a later state to which they apply as well
+   * Creates an index from its maps.
+   *
+   * @param origin the state from which the names were read, or a later state with the same services
+   *     and networks
    */
   private NameIndex(
       State origin,
@@ -46,17 +53,19 @@ final class NameIndex {
   }
 
   /**
-   * The index of {@code state}, taken over from {@code last} if that still holds.
+   * Returns the index for {@code state}, reusing the content of {@code last} if no service or
+   * network has changed.
    *
-   * @param routed whether it has, in place of all others, the names by which routers know the
-   *     services of scopes: {@code <service>.<scope>}, on the ingress network
+   * @param routed whether to build the index for router services, which contains only the services
+   *     of named scopes, as {@code <service>.<scope>} on the ingress network
    */
   static NameIndex of(State state, @Nullable NameIndex last, boolean routed) {
     if (last != null
         && state instanceof View now
         && last.origin instanceof View before
         && now.sharesServicesAndNetworksWith(before)) {
-      return new NameIndex(state, last.names, last.hosts); // lets go of the old state
+      // Create a new instance, so that the old state can be garbage collected.
+      return new NameIndex(state, last.names, last.hosts);
     }
     NameIndex index = new NameIndex(state, new HashMap<>(), new HashMap<>());
     Network ingress = routed ? NetworkLookup.ingress(state) : null;
@@ -75,7 +84,8 @@ final class NameIndex {
   private void add(State state, Service service) {
     for (NetworkAttachmentSpec wish : service.stable().spec().task().networks()) {
       Network network = NetworkLookup.find(state, wish.network());
-      if (network != null && !network.spec().ingress()) { // that one is for routing only
+      // The ingress network is only for routing and has no names.
+      if (network != null && !network.spec().ingress()) {
         TreeSet<String> own = new TreeSet<>();
         own.add(lower(service.name()));
         GuestServices.names(service.spec()).forEach(name -> own.add(lower(name)));
@@ -93,9 +103,9 @@ final class NameIndex {
   }
 
   /**
-   * The services of that name or alias on a network, in the order of their ids.
+   * Returns the services that have the given name or alias on a network, ordered by id.
    *
-   * @param name in lower case
+   * @param name the name in lower case
    */
   List<ServiceId> services(NetworkId network, String name) {
     return names.getOrDefault(network, Map.of()).getOrDefault(name, List.of());
@@ -109,9 +119,9 @@ final class NameIndex {
   }
 
   /**
-   * The services on a network of which a task may have that host name.
+   * Returns the services on a network that might have a task with the given host name.
    *
-   * @param name in lower case
+   * @param name the host name in lower case
    */
   Set<ServiceId> hosts(NetworkId network, String name) {
     Set<ServiceId> found = new LinkedHashSet<>(services(network, TaskHostNames.serviceOf(name)));

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How a machine looks up names, as its {@code resolv.conf} says. */
+/** Reads this machine's DNS configuration from {@code /etc/resolv.conf}. */
 public final class ResolvConf {
-  /** The port on which name servers listen. */
+  /** The standard port of DNS servers. */
   public static final int PORT = 53;
 
-  /** What the line begins with that says how names are looked up. */
+  /** The keyword of the {@code resolv.conf} line that sets resolver options. */
   public static final String OPTIONS = "options";
 
   private static final Path HOST = Path.of("/etc/resolv.conf");
@@ -22,12 +22,18 @@ public final class ResolvConf {
 
   private ResolvConf() {}
 
-  /** Those of this machine; empty where there is no such file. */
+  /**
+   * Returns the DNS servers of this machine, or an empty list if {@code /etc/resolv.conf} cannot be
+   * read.
+   */
   public static List<InetSocketAddress> nameServers() {
     return nameServers(HOST);
   }
 
-  /** The lines of this machine that name domains to search and options. */
+  /**
+   * Returns the {@code search}, {@code domain} and {@code options} lines of this machine's {@code
+   * resolv.conf}.
+   */
   public static List<String> settings() {
     return settings(HOST);
   }
@@ -49,7 +55,10 @@ public final class ResolvConf {
     return List.copyOf(servers);
   }
 
-  /** The words of each line; none where there is no such file. */
+  /**
+   * Returns the lines of a file, each split into words, or an empty list if the file cannot be
+   * read.
+   */
   private static List<String[]> lines(Path file) {
     try {
       return TextFile.read(file).lines().map(line -> line.strip().split("\\s+")).toList();
@@ -62,7 +71,7 @@ public final class ResolvConf {
     try {
       servers.add(new InetSocketAddress(Ip.parse(address).toInetAddress(), PORT));
     } catch (InvalidSpecException scoped) {
-      // a link-local server, which only the interface that it is on can reach
+      // Skip a link-local address with a zone, which is reachable only through that interface.
     }
   }
 }

@@ -11,33 +11,42 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a query into a reply, without any input or output of its own. Not thread-safe.
+ * Builds the reply to a DNS query, without performing any I/O. This class is not thread-safe.
  *
- * <p>An answer is made once per question, asking networks and revision of the state; a query that
- * was asked before costs one look-up by its bytes and one copy.
+ * <p>Answers are cached by question, the client's networks and the revision of the state. A
+ * repeated query therefore costs only one lookup and one copy.
  */
 final class Responder {
-  /** What became of a query. */
+  /** What the caller must do with a query after {@link #respond}. */
   enum Outcome {
-    /** The reply is complete. */
+    /** The reply is complete and can be sent. */
     REPLY,
-    /** The name is none of the swarm's; others may know it. */
+    /** The name is not in the swarm, so the query must be forwarded to another server. */
     FORWARD,
-    /** There is nothing to reply to. */
+    /** The message is not a query and gets no reply. */
     NONE
   }
 
-  /** Who answers an asker's questions for names that are none of the swarm's. */
+  /** Who answers a client's queries for names outside the swarm. */
   enum Fallback {
-    /** The servers of the host, if the asker may reach the world outside. */
+    /** The host's upstream servers, unless all of the client's networks are internal. */
     UPSTREAMS,
-    /** Servers to which the asker turns when this one refuses. */
+    /**
+     * The client's own DNS servers, to which the client falls back when this server refuses the
+     * query.
+     */
     OWN_SERVERS,
-    /** A resolver of the asker, which this one stands before. */
+    /**
+     * The Docker Engine's resolver in the client's container, to which this server forwards the
+     * query.
+     */
     OWN_RESOLVER
   }
 
-  /** The largest datagram that gets through everywhere, and what we tell others to send us. */
+  /**
+   * The largest UDP payload that passes through all networks. The server also announces this size
+   * through EDNS.
+   */
   static final int LARGEST_DATAGRAM = 1232;
 
   static final int LARGEST_MESSAGE = 65_535;
@@ -51,7 +60,9 @@ final class Responder {
   private int turn;
 
   /**
-   * @param forwards whether names of others can be asked for here
+   * Creates a responder for a zone.
+   *
+   * @param forwards returns whether there are upstream servers for names outside the swarm
    */
   Responder(Zone zone, BooleanSupplier forwards) {
     this.zone = zone;
@@ -59,14 +70,14 @@ final class Responder {
   }
 
   /**
-   * Replies to a message.
+   * Parses a message and writes the reply, unless the message must be forwarded or ignored.
    *
-   * @param message the query, from position 0 to its limit; left as it is
-   * @param networks what the asker may see
-   * @param asker the task or service that has the asker's address; null if none has
-   * @param fallback asked only for a name that is none of the swarm's
-   * @param datagram whether the reply goes into one
-   * @param reply where to write; from position 0 to its limit afterwards
+   * @param message the query, from position 0 to its limit; it is not modified
+   * @param networks the networks whose names the client may see
+   * @param asker the task or service that owns the client's address; null if there is none
+   * @param fallback supplies who answers names outside the swarm; it is called only for such a name
+   * @param datagram whether the reply must fit into one UDP datagram
+   * @param reply the buffer that receives the reply, from position 0 to its limit
    */
   Outcome respond(
       ByteBuffer message,
@@ -129,12 +140,17 @@ final class Responder {
     return Outcome.REPLY;
   }
 
-  /** The largest datagram that both sides agree on, for the query read last. */
+  /**
+   * Returns the maximum size of a UDP reply to the current query that both the client and this
+   * server support.
+   */
   private int datagramLimit() {
     return Math.min(query.limit(), LARGEST_DATAGRAM);
   }
 
-  /** Length of header and question of the query read last. */
+  /**
+   * Returns the combined length of the header and the question section of the most recent query.
+   */
   int questionEnd() {
     return query.questionEnd();
   }
@@ -149,7 +165,8 @@ final class Responder {
     String name = query.name();
     Answer answer = name == null ? null : zone.answer(name, query.type(), networks);
     if (answer == null && name != null && name.endsWith(Zone.SCOPES)) {
-      return zone.answerRouter(name, query.type(), asker); // not for all on the same networks
+      // Do not cache this answer, because it depends on the client and not only on its networks.
+      return zone.answerRouter(name, query.type(), asker);
     }
     if (answer != null && answer.code() == Wire.NO_ERROR) {
       if (tables.size() == MAX_VIEWPOINTS) {
@@ -207,7 +224,9 @@ final class Responder {
     reply.flip();
   }
 
-  /** Header and question; the numbers of records are still zero. */
+  /**
+   * Writes the header and the question section of the reply, with all record counts set to zero.
+   */
   private void writeHead(int code, ByteBuffer message, ByteBuffer reply) {
     int flags =
         Wire.RESPONSE

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Names such as {@code 2.9.0.10.in-addr.arpa}, under which the name of an address is looked up. */
+/** Parses the names of reverse DNS lookups, such as {@code 2.9.0.10.in-addr.arpa}. */
 final class ReverseName {
   private static final String V4 = ".in-addr.arpa";
   private static final String V6 = ".ip6.arpa";
@@ -18,10 +18,10 @@ final class ReverseName {
   private ReverseName() {}
 
   /**
-   * The address that a name asks about.
+   * Returns the address that a reverse lookup name refers to.
    *
-   * @param name in lower case
-   * @return null if it is not a complete name of that kind
+   * @param name the name in lower case
+   * @return the address, or null if the name is not a complete reverse lookup name
    */
   static @Nullable Ip parse(String name) {
     try {

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes SRV records: of a port at each task, or of a published port on each node. */
+/**
+ * Builds the SRV records for one query. They point either to a port on each task of a service, or
+ * to a published port on each node.
+ */
 final class ServerRecords {
   private final Discovery discovery;
   private final List<NetworkId> networks;
@@ -34,7 +37,7 @@ final class ServerRecords {
     this.state = discovery.state();
   }
 
-  /** The answer; null if there is no such service. */
+  /** Returns the answer to an SRV query, or null if the client's networks have no such service. */
   @Nullable Answer answer(ServiceName name, int type) {
     Set<ServiceId> services = discovery.services(name.service(), networks);
     if (services.isEmpty()) {
@@ -60,7 +63,10 @@ final class ServerRecords {
     }
   }
 
-  /** The port that a task listens on, by its own version of the spec; 0 if it has none such. */
+  /**
+   * Returns the requested port of a task, according to the task's own version of the spec. Returns
+   * 0 if the task has no such port.
+   */
   private static int port(ServiceName name, Task task, Service service) {
     ServiceSpec spec = service.specAt(task.specVersion());
     if (spec != null) {
@@ -87,7 +93,7 @@ final class ServerRecords {
   private void addPublished(ServiceName name, ServiceId id) {
     Service service = state.service(id);
     if (service == null || !service.scope().isEmpty()) {
-      return; // a scope does not know the nodes
+      return; // The tasks of a named scope must not learn the addresses of nodes.
     }
     Set<NodeId> hosts = new HashSet<>();
     discovery

@@ -6,21 +6,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name that asks where a port is served (RFC 2782).
+ * A parsed SRV query name (RFC 2782), such as {@code _http._tcp.web}.
  *
- * @param port its name in the service's spec, or the number that tasks listen on
- * @param protocol its protocol
- * @param published whether it is asked for on the nodes, not at the tasks
- * @param service name or alias of the service
+ * @param port the name of the port in the service's spec, or the number on which the tasks listen
+ * @param protocol the transport protocol of the port
+ * @param published whether the query asks for the published port on the nodes instead of the port
+ *     on the tasks
+ * @param service the name or alias of the service
  */
 record ServiceName(String port, Protocol protocol, boolean published, String service) {
   private static final String PUBLISHED = "published.";
 
   /**
-   * Reads {@code _http._tcp.web} or {@code _8080._tcp.published.web}.
+   * Parses a name such as {@code _http._tcp.web} or {@code _8080._tcp.published.web}.
    *
-   * @param name in lower case
-   * @return null if it is no name of that kind
+   * @param name the name in lower case
+   * @return the parsed name, or null if the name does not have this form
    */
   static @Nullable ServiceName parse(String name) {
     String[] parts = name.split("\\.", 3);

@@ -16,18 +16,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What tasks call themselves, and may tell others to call; all in lower case. */
+/**
+ * Computes the host names of tasks, in lower case. A task may pass its host name to its peers, so
+ * these names must resolve.
+ */
 final class TaskHostNames {
-  /** The beginning of a template that is plainly the same for all tasks. */
+  /**
+   * Matches the leading part of a host name template that obviously expands to the same text for
+   * all tasks of a service.
+   */
   private static final Pattern ALIKE =
       Pattern.compile("(?:[^{]++|\\{\\{ *\\.Service\\.(?:Name|ID) *}}){0,100}+");
 
-  /** A name server expands the template for each task, so it spends little on each. */
+  /**
+   * The limit on a template's length and on the work to expand it. It is low because the DNS server
+   * expands the template for every task.
+   */
   private static final int MAX_WORK = 100_000;
 
   private TaskHostNames() {}
 
-  /** The host name that a task is told, and the form that a container has of it. */
+  /**
+   * Returns the host name of a task and, if it differs, the adapted form that the task's container
+   * gets. Returns an empty list if the name cannot be computed.
+   */
   static List<String> of(State state, Service service, Task task) {
     ServiceSpec spec = service.specAt(task.specVersion());
     if (spec == null) {
@@ -46,7 +58,10 @@ final class TaskHostNames {
     return name.equals(ofContainer) ? List.of(name) : List.of(name, ofContainer);
   }
 
-  /** How the host names begin that a spec chooses for its tasks; null if it chooses none. */
+  /**
+   * Returns the prefix that the host names of all tasks of a spec share, or null if the spec sets
+   * no host name.
+   */
   static @Nullable String prefix(Service service, ServiceSpec spec) {
     String template = spec.task().container().hostname();
     if (template == null) {
@@ -58,7 +73,8 @@ final class TaskHostNames {
   }
 
   /**
-   * The service that a name would be of if it were a default name: {@code web} for {@code web-2}.
+   * Returns the service name that a default host name is derived from, such as {@code web} for
+   * {@code web-2}.
    */
   static String serviceOf(String name) {
     return name.substring(0, Math.max(0, Math.max(name.lastIndexOf('-'), name.lastIndexOf('.'))));
@@ -79,7 +95,10 @@ final class TaskHostNames {
     };
   }
 
-  /** Null if it takes a variable or a file, which name servers are not told. */
+  /**
+   * Expands a host name template. Returns null if the template is invalid or too large, or if it
+   * reads a variable or file, which the DNS server does not have.
+   */
   private static @Nullable String expand(
       String template, Service service, ServiceSpec spec, UnaryOperator<String> ofTask) {
     Template.Values values =

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks upstream servers over a connection for each query. Confined to one loop. */
+/**
+ * Forwards DNS queries to upstream servers over TCP, with a new connection for each query. An
+ * instance is confined to one event loop.
+ */
 final class TcpForwarder {
   private static final int TIMEOUT_SECONDS = 5;
   private static final int MAX_IN_PROGRESS = 256;
@@ -32,7 +35,7 @@ final class TcpForwarder {
     this.upstreams = upstreams;
   }
 
-  /** See {@link UdpForwarder#ask}. */
+  /** Forwards a query over TCP. The parameters are those of {@link UdpForwarder#ask}. */
   void ask(
       byte[] query,
       int questionEnd,
@@ -54,10 +57,11 @@ final class TcpForwarder {
   }
 
   /**
-   * An empty reply stands for none.
+   * Sends a query to each server in turn until one answers it. An empty array stands for no reply.
    *
-   * @param servers who is left to be asked
-   * @param declined what the last one said who could not tell
+   * @param servers the servers that have not been tried yet
+   * @param declined the last error reply so far, which is passed to {@code whenDone} if no server
+   *     answers
    */
   private void ask(
       List<InetSocketAddress> servers, byte[] query, byte[] declined, Consumer<byte[]> whenDone) {
@@ -105,7 +109,10 @@ final class TcpForwarder {
             });
   }
 
-  /** Takes the one reply, or notices that there will be none. */
+  /**
+   * Receives the single reply on an upstream connection, or reports an empty reply if the
+   * connection closes first.
+   */
   private static final class Dialogue extends SimpleChannelInboundHandler<ByteBuf> {
     private final Consumer<byte[]> whenDone;
     private boolean done;

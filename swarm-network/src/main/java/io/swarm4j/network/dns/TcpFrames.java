@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 
-/** How messages are told apart on a connection: by their length, in front of each. */
+/**
+ * Encodes and decodes DNS messages on a TCP connection, where a two-byte length precedes each
+ * message.
+ */
 final class TcpFrames {
   private static final int LENGTH_BYTES = 2;
 

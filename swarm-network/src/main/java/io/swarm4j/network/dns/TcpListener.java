@@ -19,8 +19,10 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers queries that come over connections to one address. Bounded: a connection too many is
- * closed, an idle one after ten seconds, and one that does not take its replies is not read.
+ * Answers the DNS queries that arrive over TCP at one address.
+ *
+ * <p>To bound its resources, the listener closes connections beyond a limit, closes idle
+ * connections after ten seconds, and stops reading from a client that does not read its replies.
  */
 final class TcpListener {
   private static final int IDLE_SECONDS = 10;

@@ -19,17 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks upstream servers, in their order, what the swarm does not know. Bounded: what comes while
- * too much is under way fails at once. Confined to one loop.
+ * Forwards DNS queries over UDP to the upstream servers, trying them in order. A query fails
+ * immediately if too many others are pending. An instance is confined to one event loop.
  *
- * <p>A reply counts only if it comes from the server that was asked, to the port that asked, with
- * the random number and the question that were sent.
+ * <p>To prevent spoofing, a reply is accepted only if it comes from the queried server, arrives at
+ * the sending port, and repeats the random query id and the question.
  */
 final class UdpForwarder implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UdpForwarder.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Sockets for each upstream, each with an unpredictable port. */
+  /**
+   * The number of sockets per upstream server. Each socket has its own unpredictable source port.
+   */
   private static final int SOCKETS = 4;
 
   private static final int MAX_IN_PROGRESS = 4096;
@@ -49,7 +51,7 @@ final class UdpForwarder implements AutoCloseable {
     this.chance = chance;
   }
 
-  /** A query that waits for its reply. */
+  /** A forwarded query that waits for its reply. */
   final class Pending {
     final byte[] query;
     final int questionEnd;
@@ -85,7 +87,10 @@ final class UdpForwarder implements AutoCloseable {
       }
     }
 
-    /** One that can not tell does not speak for the others; its word counts if none can. */
+    /**
+     * Handles the reply of an upstream server. If the server declines the query, the next server is
+     * tried, and the error reply is used only if no other server answers.
+     */
     void handle(byte[] reply) {
       if (Upstreams.declines(reply)) {
         declined = reply;
@@ -104,12 +109,13 @@ final class UdpForwarder implements AutoCloseable {
   }
 
   /**
-   * Asks.
+   * Forwards a query to the upstream servers.
    *
-   * @param questionEnd length of the query's header and question
-   * @param asker who must not take all there is
-   * @param resolver who is asked in place of the upstream servers; null for these
-   * @param whenDone gets the reply, which tells of a failure where there is none
+   * @param questionEnd the combined length of the query's header and question section
+   * @param asker identifies the client, whose number of pending queries is limited
+   * @param resolver the server to query instead of the upstream servers; null to use the upstream
+   *     servers
+   * @param whenDone receives the reply, which is a SERVFAIL response if no server answered
    */
   void ask(
       byte[] query,
@@ -150,7 +156,10 @@ final class UdpForwarder implements AutoCloseable {
     return open.get(chance.nextInt(open.size()));
   }
 
-  /** All wait equally long, so the queue is in the order of the deadlines. */
+  /**
+   * Starts the timeout of a query. All queries have the same timeout, so appending keeps the queue
+   * ordered by deadline.
+   */
   private void watch(Pending pending) {
     pending.deadline = loop.ticker().nanoTime() + TIMEOUT.toNanos();
     queue.add(pending);
@@ -174,7 +183,7 @@ final class UdpForwarder implements AutoCloseable {
     closeUnused();
   }
 
-  /** Those of servers that are not asked any more. */
+  /** Closes the idle sockets of servers that are no longer among the upstream servers. */
   private void closeUnused() {
     List<InetSocketAddress> asked = upstreams.now();
     sockets
@@ -196,7 +205,10 @@ final class UdpForwarder implements AutoCloseable {
     sockets.values().forEach(each -> each.forEach(UpstreamSocket::close));
   }
 
-  /** Whether a reply repeats the question that was asked; case does not matter. */
+  /**
+   * Returns whether a message is a response that repeats the question of the pending query,
+   * ignoring case.
+   */
   static boolean answers(ByteBuffer reply, Pending pending) {
     if (reply.limit() < pending.questionEnd || (reply.getShort(2) & Wire.RESPONSE) == 0) {
       return false;

@@ -14,18 +14,27 @@ import java.nio.channels.DatagramChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers queries that come as datagrams to one address. Confined to one loop. */
+/**
+ * Answers the DNS queries that arrive over UDP at one address. An instance is confined to one event
+ * loop.
+ */
 final class UdpSocket extends LoopSocket {
   private static final Logger log = LoggerFactory.getLogger(UdpSocket.class);
   private static final int BUFFER_BYTES = 4 * 1024 * 1024;
 
-  /** How often it is read before the other sockets of the loop get their turn. */
+  /** The maximum number of reads per event, after which the loop serves its other sockets. */
   private static final int READS_PER_TURN = 256;
 
-  /** From so many queries in a turn on the next ones are likely to be close behind. */
+  /**
+   * The number of queries in one event from which the socket counts as busy, so that further
+   * queries are likely to follow immediately.
+   */
   private static final int MANY = 4;
 
-  /** How often it is looked whether they are there, before the loop waits. */
+  /**
+   * The number of times that a busy socket is polled without result before control returns to the
+   * event loop.
+   */
   private static final int LOOKS = 20;
 
   private static final int MAX_QUERY_LENGTH = 4096;
@@ -64,8 +73,11 @@ final class UdpSocket extends LoopSocket {
   }
 
   /**
-   * Under load it does not wait as soon as no query is left: to be woken up again costs the sender
-   * more time than a look, and it is first let have the processor, to send several at once.
+   * Reads and answers the queued queries.
+   *
+   * <p>Under load, this method polls briefly when the socket is empty, because waking the loop
+   * again would cost the sender more than the polling does. It first yields the processor, so that
+   * the sender can queue several queries at once.
    */
   @Override
   public void handle(IoRegistration registration, IoEvent event) {
@@ -108,7 +120,10 @@ final class UdpSocket extends LoopSocket {
     }
   }
 
-  /** Whatever does not fit into the send buffer is asked again. */
+  /**
+   * Sends a reply. A reply that does not fit into the send buffer is dropped, and the client will
+   * repeat its query.
+   */
   private void send(ByteBuffer message, InetSocketAddress asker) {
     try {
       channel.send(message, asker);

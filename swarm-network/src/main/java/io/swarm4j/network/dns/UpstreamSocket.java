@@ -17,7 +17,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A socket that is connected to one upstream server, and the queries that went out of it. */
+/**
+ * A UDP socket that is connected to one upstream DNS server, together with the queries that await a
+ * reply on it.
+ */
 final class UpstreamSocket extends LoopSocket {
   private static final Logger log = LoggerFactory.getLogger(UpstreamSocket.class);
   private static final int NUMBERS = 1 << 16;
@@ -36,7 +39,7 @@ final class UpstreamSocket extends LoopSocket {
     DatagramChannel channel = DatagramChannel.open();
     try {
       channel.configureBlocking(false);
-      channel.connect(upstream); // the kernel drops what comes from anybody else
+      channel.connect(upstream); // The kernel then drops datagrams from all other senders.
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -78,7 +81,8 @@ final class UpstreamSocket extends LoopSocket {
         buffer.clear();
       }
     } catch (IOException e) {
-      // No server listens there, as the network tells: those who wait need not wait any longer.
+      // The network reports that the server is unreachable, so the pending queries move on to the
+      // next server without waiting for their timeout.
       log.debug("An upstream name server cannot be reached: {}", e.toString());
       List<Pending> waiting = new ArrayList<>(asked.values());
       asked.clear();

@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers that are asked for what the swarm does not know, in their order. A machine's may
- * change at any time: they are read again once they are a second old. Confined to one loop.
+ * The ordered list of DNS servers to which queries for names outside the swarm are forwarded. A
+ * machine's servers may change at any time, so the list is reloaded when it is more than a second
+ * old. An instance is confined to one event loop.
  */
 final class Upstreams {
   private static final long FRESH = Duration.ofSeconds(1).toNanos();
@@ -33,12 +34,18 @@ final class Upstreams {
     return known;
   }
 
-  /** Them, or else the resolver of an asker that has one. */
+  /**
+   * Returns a list with only {@code resolver} if that is not null, and the upstream servers
+   * otherwise.
+   */
   List<InetSocketAddress> or(@Nullable InetSocketAddress resolver) {
     return resolver == null ? now() : List.of(resolver);
   }
 
-  /** Whether a server passes a question on, which another one may answer. */
+  /**
+   * Returns whether a reply has the code SERVFAIL, NOTIMP or REFUSED, in which case another server
+   * may still be able to answer.
+   */
   static boolean declines(byte[] reply) {
     int code = reply[3] & Wire.RESULT;
     return code == Wire.SERVER_FAILURE || code == Wire.NOT_IMPLEMENTED || code == Wire.REFUSED;

@@ -7,7 +7,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Numbers of the domain name system, and the records that it carries (RFC 1035, 2782, 3596). */
+/**
+ * The constants of the DNS wire format, and methods that encode records in it (RFC 1035, 2782 and
+ * 3596).
+ */
 final class Wire {
   static final int HEADER = 12;
   static final int RESPONSE = 0x8000;
@@ -26,7 +29,9 @@ final class Wire {
   static final int NOT_IMPLEMENTED = 4;
   static final int REFUSED = 5;
 
-  /** The upper bits of 16, which stand in the OPT record. */
+  /**
+   * The upper bits of the extended response code BADVERS (16), which are sent in the OPT record.
+   */
   static final int BAD_VERSION_UPPER = 1;
 
   static final int A = 1;
@@ -44,17 +49,17 @@ final class Wire {
   private static final int V6_BYTES = 16;
   private static final int MAX_LABEL_LENGTH = 63;
 
-  /** Points to the question's name, which stands right behind the header. */
+  /** A compression pointer to the queried name, which directly follows the header. */
   private static final byte[] QUESTION_NAME = {(byte) 0xc0, HEADER};
 
   private Wire() {}
 
-  /** An A or AAAA record of the question's name. */
+  /** Encodes an A or AAAA record for the queried name. */
   static byte[] address(Ip ip, int ttl) {
     return address(QUESTION_NAME, ip, ttl);
   }
 
-  /** An A or AAAA record of any name. */
+  /** Encodes an A or AAAA record for the name {@code owner}, which must be in wire format. */
   static byte[] address(byte[] owner, Ip ip, int ttl) {
     ByteBuffer data = ByteBuffer.allocate(ip.isV4() ? V4_BYTES : V6_BYTES);
     if (ip.isV4()) {
@@ -65,19 +70,24 @@ final class Wire {
     return record(owner, ip.isV4() ? A : AAAA, ttl, data.array());
   }
 
-  /** A PTR record of the question's name. */
+  /** Encodes a PTR record for the queried name. */
   static byte[] pointer(String name, int ttl) {
     return record(QUESTION_NAME, PTR, ttl, name(name));
   }
 
-  /** An SRV record of the question's name; all of them have the same priority and weight. */
+  /**
+   * Encodes an SRV record for the queried name. All SRV records have the same priority and weight.
+   */
   static byte[] server(int port, byte[] target, int ttl) {
     ByteBuffer data = ByteBuffer.allocate(6 + target.length);
     data.putShort((short) 0).putShort((short) 1).putShort((short) port).put(target);
     return record(QUESTION_NAME, SRV, ttl, data.array());
   }
 
-  /** The record that tells for how many seconds the absence of something may be remembered. */
+  /**
+   * Encodes the SOA record that tells clients for how many seconds they may cache a negative
+   * answer.
+   */
   static byte[] startOfAuthority(int ttl) {
     byte[] server = name("swarm");
     ByteBuffer data = ByteBuffer.allocate(server.length + 1 + 20);
@@ -97,9 +107,10 @@ final class Wire {
   }
 
   /**
-   * The reply to a query that could not be answered.
+   * Returns a SERVFAIL reply to a query.
    *
-   * @param questionEnd length of the query's header and question, all of the rest is left out
+   * @param questionEnd the combined length of the query's header and question section; the rest of
+   *     the query is omitted from the reply
    */
   static byte[] failure(byte[] query, int questionEnd) {
     ByteBuffer reply = ByteBuffer.wrap(Arrays.copyOf(query, questionEnd));
@@ -110,9 +121,9 @@ final class Wire {
   }
 
   /**
-   * A name as on the wire.
+   * Encodes a domain name in wire format.
    *
-   * @throws IllegalArgumentException if it is not a domain name
+   * @throws IllegalArgumentException if a label is empty or longer than 63 bytes
    */
   static byte[] name(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() + 2);

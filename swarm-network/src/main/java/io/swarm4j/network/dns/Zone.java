@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the records of the swarm's own names out of what {@link Discovery} finds. */
+/** Builds the DNS answers for the swarm's own names from the results of {@link Discovery}. */
 final class Zone {
-  /** Ends the names of nodes, to which the SRV records of published ports point. */
+  /** The suffix of the DNS names of nodes, to which the SRV records of published ports point. */
   static final String NODES = ".nodes";
 
-  /** Ends the names by which routers know the services of scopes. */
+  /** The suffix of the DNS names under which router services find the services of named scopes. */
   static final String SCOPES = ".scopes";
 
   private final Discovery discovery;
@@ -32,8 +32,10 @@ final class Zone {
   private final int stableTtl;
 
   /**
-   * @param stableTtl for how many seconds the address of a service may be remembered; that of a
-   *     task may not be, since it leads nowhere once the task is gone
+   * Creates a zone that answers from {@code discovery}.
+   *
+   * @param stableTtl the TTL of virtual addresses, in seconds. Task addresses always have a TTL of
+   *     zero, because they become invalid when the task is gone
    */
   Zone(Discovery discovery, AddressHolders holders, int stableTtl) {
     this.discovery = discovery;
@@ -46,7 +48,10 @@ final class Zone {
     return discovery.state().revision();
   }
 
-  /** Whether an asker on these networks has no way out, which a question would be, too. */
+  /**
+   * Returns whether all of a client's networks are internal. Such a client must not reach the
+   * outside world, not even through forwarded DNS queries.
+   */
   boolean areInternal(List<NetworkId> networks) {
     State state = discovery.state();
     return !networks.isEmpty()
@@ -55,7 +60,7 @@ final class Zone {
             .allMatch(network -> network != null && network.spec().internal());
   }
 
-  /** The answer to a question; null if the name is none of the swarm's. */
+  /** Returns the answer to a question, or null if the name does not belong to the swarm. */
   @Nullable Answer answer(String name, int type, List<NetworkId> networks) {
     Ip address = ReverseName.parse(name);
     if (address != null) {
@@ -74,7 +79,10 @@ final class Zone {
         : null;
   }
 
-  /** The answer for a name that ends in {@link #SCOPES}; null if the asker is no router. */
+  /**
+   * Returns the answer for a name that ends in {@link #SCOPES}, or null if the client is not a task
+   * of a router service.
+   */
   @Nullable Answer answerRouter(String name, int type, @Nullable Id asker) {
     State state = discovery.state();
     Task task = asker instanceof TaskId id ? state.task(id) : null;

@@ -1,12 +1,14 @@
 /**
- * Service discovery: which addresses stand behind a name.
+ * Service discovery, which resolves the names of services and tasks to addresses.
  *
- * <p>{@link io.swarm4j.network.dns.Discovery} answers from the swarm's state, for tasks in this
- * JVM. {@link io.swarm4j.network.dns.DnsServer} does so over the network: {@code DnsQuery} reads a
- * message, {@code Zone} makes an {@code Answer} of what discovery finds, {@code Responder} keeps
- * answers by the bytes of their questions and writes replies; none of these touches a socket. Netty
- * supplies the event loop and the connections. Datagrams bypass its channels and its DNS codec,
- * which make a dozen objects for each query.
+ * <p>Start reading at {@link io.swarm4j.network.dns.Discovery}, which answers lookups from the
+ * swarm's state. Tasks in this JVM call it directly, and {@link io.swarm4j.network.dns.DnsServer}
+ * serves its answers over the network.
+ *
+ * <p>Within the server, {@code DnsQuery} parses a message, {@code Zone} builds an {@code Answer}
+ * from the result of the lookup, and {@code Responder} caches answers and writes the replies. None
+ * of these classes uses a socket. Netty provides the event loop and the TCP connections. UDP
+ * bypasses Netty's channels and DNS codec, which allocate about a dozen objects per query.
  */
 @Internal
 @NullMarked

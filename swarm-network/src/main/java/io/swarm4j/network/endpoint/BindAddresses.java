@@ -9,22 +9,29 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
-/** What an entry of {@code PortSpec.bind} stands for: an address, or those of an interface. */
+/**
+ * Resolves the entries of {@code PortSpec.bind}, each of which is an IP address or the name of a
+ * network interface.
+ */
 public final class BindAddresses {
   private BindAddresses() {}
 
   /**
-   * The addresses to open a port on.
+   * Returns the addresses on which to open a port for one bind entry.
    *
-   * @param bind an address or the name of an interface
-   * @param interfaces tells the addresses of an interface; empty if there is none of that name
+   * @param bind an IP address or the name of an interface
+   * @param interfaces returns the addresses of an interface, or an empty list if there is no
+   *     interface with that name
    */
   public static List<Ip> of(String bind, Function<String, List<Ip>> interfaces) {
     boolean literal = bind.indexOf(':') >= 0 || bind.matches("[0-9.]+");
     return literal ? List.of(Ip.parse(bind)) : interfaces.apply(bind);
   }
 
-  /** The addresses of an interface of this machine, link-local ones left out. */
+  /**
+   * Returns the addresses of an interface of this machine, except for link-local addresses. Returns
+   * an empty list if the interface does not exist.
+   */
   public static List<Ip> ofThisMachine(String name) {
     try {
       NetworkInterface found = NetworkInterface.getByName(name);

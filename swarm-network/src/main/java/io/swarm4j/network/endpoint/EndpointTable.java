@@ -20,22 +20,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All frontends of a swarm, kept in step with its state service by service.
+ * The {@linkplain ServiceFrontend frontends} of all services in a swarm. When the state changes,
+ * only the affected services are recomputed.
  *
- * <p>Mutable and not thread-safe.
+ * <p>This class is mutable and not thread-safe.
  */
 public final class EndpointTable {
   private final TreeMap<ServiceId, List<ServiceFrontend>> byService = new TreeMap<>();
   private @Nullable NetworkId ingress;
 
-  /** The table of {@code state}. */
+  /** Returns a new table with the frontends of all services in {@code state}. */
   public static EndpointTable of(State state) {
     EndpointTable table = new EndpointTable();
     table.reset(state);
     return table;
   }
 
-  /** Computes everything anew, as after a restart. */
+  /** Discards all frontends and recomputes them from the state. */
   public void reset(State state) {
     byService.clear();
     ingress = ingress(state);
@@ -43,11 +44,11 @@ public final class EndpointTable {
   }
 
   /**
-   * Follows the state.
+   * Recomputes the frontends of the services that the changes affect.
    *
-   * @param changes since the last call
-   * @param state after all of them
-   * @return the services whose frontends are other than before
+   * @param changes the changes since the last call
+   * @param state the state after all the changes
+   * @return the services whose frontends have changed
    */
   public Set<ServiceId> apply(List<Change> changes, State state) {
     TreeSet<ServiceId> touched = new TreeSet<>();
@@ -68,19 +69,22 @@ public final class EndpointTable {
     return touched;
   }
 
-  /** The ports that a task of a service is known to listen on. */
+  /**
+   * Returns the ports on which a task is known to listen: the ports that its container or spec
+   * exposes, and the targets of its published ports.
+   */
   public static Set<PortKey> ports(Service service, Task task) {
     return ServiceFrontends.exposed(service, task);
   }
 
-  /** All frontends, in the order of the services' ids. */
+  /** Returns all frontends, ordered by service id. */
   public List<ServiceFrontend> frontends() {
     List<ServiceFrontend> all = new ArrayList<>();
     byService.values().forEach(all::addAll);
     return all;
   }
 
-  /** The frontends of one service. */
+  /** Returns the frontends of one service, or an empty list if it has none. */
   public List<ServiceFrontend> frontends(ServiceId service) {
     return byService.getOrDefault(service, List.of());
   }
@@ -95,7 +99,7 @@ public final class EndpointTable {
     return !now.equals(before == null ? List.of() : before);
   }
 
-  /** Whether a change of a task can have changed a frontend. */
+  /** Returns whether a change of a task can affect a frontend. */
   private static boolean matters(@Nullable Task before, @Nullable Task after) {
     boolean served = before != null && ServiceFrontends.serves(before);
     boolean serves = after != null && ServiceFrontends.serves(after);

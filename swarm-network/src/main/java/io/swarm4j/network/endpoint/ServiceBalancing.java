@@ -9,24 +9,28 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * How a service wants its connections balanced, which its labels say; so it can be told through
- * every door: the API, compose files and the docker CLI.
+ * The load-balancing settings of a service. They are read from the service's labels, so that the
+ * Java API, compose files and the docker CLI can all set them.
  *
- * @param algorithm {@code swarm4j.lb.algorithm}: {@code round-robin}, {@code least-connections} or
- *     {@code source-hash}
- * @param proxyProtocol {@code swarm4j.lb.proxy-protocol}: {@code none}, {@code v1} or {@code v2}
- * @param options {@code swarm4j.lb.same-node-first}, {@code .stickiness}, {@code .max-connections},
- *     {@code .max-per-backend}, {@code .idle-timeout}, {@code .slow-start} and {@code
- *     .proxy-protocol-in}, with {@code true} or {@code false}, numbers, and times such as {@code
- *     500ms}, {@code 30s}, {@code 15m} or {@code 2h}
- * @param drain {@code swarm4j.lb.drain}: how long open connections of a withdrawn task may take to
- *     end before it gets its stop signal
+ * @param algorithm the label {@code swarm4j.lb.algorithm}, which is {@code round-robin}, {@code
+ *     least-connections} or {@code source-hash}
+ * @param proxyProtocol the label {@code swarm4j.lb.proxy-protocol}, which is {@code none}, {@code
+ *     v1} or {@code v2}
+ * @param options the labels {@code swarm4j.lb.same-node-first}, {@code .stickiness}, {@code
+ *     .max-connections}, {@code .max-per-backend}, {@code .idle-timeout}, {@code .slow-start} and
+ *     {@code .proxy-protocol-in}. Their values are {@code true} or {@code false}, numbers, or
+ *     durations such as {@code 500ms}, {@code 30s}, {@code 15m} and {@code 2h}
+ * @param drain the label {@code swarm4j.lb.drain}, which sets how long a task that was removed from
+ *     the balancer may take to finish its open connections before it gets its stop signal
  */
 public record ServiceBalancing(
     Algorithm algorithm, ProxyProtocol proxyProtocol, FrontendOptions options, Duration drain) {
   private static final Duration DEFAULT_DRAIN = Duration.ofSeconds(2);
 
-  /** What is done without any label. */
+  /**
+   * The settings of a service without load-balancing labels: round robin, no PROXY protocol, and a
+   * drain time of two seconds.
+   */
   public static final ServiceBalancing DEFAULT =
       new ServiceBalancing(
           Algorithm.ROUND_ROBIN, ProxyProtocol.NONE, FrontendOptions.NONE, DEFAULT_DRAIN);
@@ -34,10 +38,10 @@ public record ServiceBalancing(
   private static final String PREFIX = "swarm4j.lb.";
 
   /**
-   * Reads labels.
+   * Reads the settings from a service's labels.
    *
-   * @throws InvalidSpecException with every label that begins with {@code swarm4j.lb.} and is not
-   *     known, or has a value that it cannot have
+   * @throws InvalidSpecException if a label that begins with {@code swarm4j.lb.} is unknown or has
+   *     an invalid value; the exception lists all such labels
    */
   public static ServiceBalancing of(Map<String, String> labels) {
     if (!LabelReader.isAny(PREFIX, labels)) {
@@ -61,7 +65,10 @@ public record ServiceBalancing(
     return read;
   }
 
-  /** As {@link #of}, but what cannot be read counts as {@link #DEFAULT}. */
+  /**
+   * Reads the settings from a service's labels, and returns {@link #DEFAULT} if any of these labels
+   * is invalid.
+   */
   public static ServiceBalancing orDefault(Map<String, String> labels) {
     try {
       return of(labels);

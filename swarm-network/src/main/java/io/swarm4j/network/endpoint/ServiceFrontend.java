@@ -11,17 +11,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place where clients reach a service, and the tasks that serve them there.
+ * A published port or virtual address at which clients reach a service, together with the tasks
+ * behind it.
  *
- * @param kind what kind of place
+ * @param kind the kind of frontend
  * @param service the service
- * @param network the network of {@code address}; null for ports of nodes
- * @param address the virtual address; null for ports of nodes
- * @param node the only node on which the port is open; null unless {@link Kind#HOST}
- * @param protocol transport protocol; of no meaning for {@link Kind#ADDRESS}
- * @param port the port that clients use; 0 for {@link Kind#ADDRESS}
- * @param bind addresses or interfaces of nodes on which the port is open; empty for all
- * @param backends running tasks that were not withdrawn, in the order in which the state lists them
+ * @param network the network of {@code address}; null for published ports
+ * @param address the virtual address; null for published ports
+ * @param node the only node on which the port is open; null unless the kind is {@link Kind#HOST}
+ * @param protocol the transport protocol; it has no meaning for {@link Kind#ADDRESS}
+ * @param port the port to which clients connect; 0 for {@link Kind#ADDRESS}
+ * @param bind the addresses or interfaces of the nodes on which the port is open; empty for all
+ * @param backends the ready tasks that are not about to stop, in the order in which the state lists
+ *     them
  */
 public record ServiceFrontend(
     Kind kind,
@@ -34,15 +36,18 @@ public record ServiceFrontend(
     List<String> bind,
     List<Backend> backends) {
 
-  /** Kinds of places where clients reach a service. */
+  /** The kinds of frontends through which clients reach a service. */
   public enum Kind {
-    /** A published port, open on every node. */
+    /** A port that is published in ingress mode, and so is open on every node. */
     PUBLISHED,
-    /** A published port of one node, leading to the service's tasks there. */
+    /**
+     * A port that is published in host mode on one node, and leads to the service's tasks on that
+     * node.
+     */
     HOST,
-    /** A port of a virtual address that at least one task listens on. */
+    /** One port of a virtual address, on which at least one task listens. */
     VIRTUAL,
-    /** A virtual address with all its ports; for data planes that do not look at ports. */
+    /** A virtual address with all of its ports, for data planes that balance by address alone. */
     ADDRESS
   }
 
@@ -52,17 +57,20 @@ public record ServiceFrontend(
   }
 
   /**
-   * A task that serves.
+   * A task that receives the connections of a frontend.
    *
-   * @param task the task
-   * @param address its address, on the frontend's network if that has one
-   * @param port the port that it listens on; 0 for {@link Kind#ADDRESS}
-   * @param node where it runs
-   * @param weight while canaries serve, its share of the connections compared to the others; else 0
+   * @param task the id of the task
+   * @param address the task's address, on the frontend's network if the frontend has one
+   * @param port the port on which the task listens; 0 for {@link Kind#ADDRESS}
+   * @param node the node on which the task runs
+   * @param weight the task's relative share of the connections while canary tasks receive traffic;
+   *     otherwise 0
    */
   public record Backend(TaskId task, Ip address, int port, NodeId node, int weight) {
 
-    /** One that takes turns with the others. */
+    /**
+     * Creates a backend without a weight, which gets the same share of connections as the others.
+     */
     public Backend(TaskId task, Ip address, int port, NodeId node) {
       this(task, address, port, node, 0);
     }
@@ -79,7 +87,10 @@ public record ServiceFrontend(
     }
   }
 
-  /** A name that is unique among all frontends of a swarm and stays the same as tasks change. */
+  /**
+   * Returns an id that is unique among all frontends of a swarm, and stays the same when tasks
+   * change.
+   */
   public String id() {
     return switch (kind) {
       case PUBLISHED -> "published/" + protocol + "/" + port;

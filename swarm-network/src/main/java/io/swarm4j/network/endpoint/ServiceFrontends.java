@@ -33,7 +33,7 @@ final class ServiceFrontends {
   private final Service service;
   private final @Nullable NetworkId ingress;
 
-  /** Version of the spec that the published ports are from. */
+  /** The version of the spec for which the service's published ports were allocated. */
   private final long allocatedFor;
 
   private final List<Task> serving;
@@ -59,7 +59,10 @@ final class ServiceFrontends {
     return List.copyOf(frontends.found);
   }
 
-  /** Whether clients may be sent to a task: it runs, is ready, and is not meant to stop. */
+  /**
+   * Returns whether a task may receive connections, which requires that it is ready, has a node,
+   * and is not meant to stop.
+   */
   static boolean serves(Task task) {
     return task.status().isReady() && task.isDesiredAlive() && task.nodeId() != null;
   }
@@ -97,7 +100,10 @@ final class ServiceFrontends {
         weighted(backends));
   }
 
-  /** The backends that get connections, with their weights if canaries are among them. */
+  /**
+   * Returns the backends with their weights if canary tasks are among them, omitting the backends
+   * that get no share of the traffic. Otherwise returns the backends unchanged.
+   */
   private List<Backend> weighted(List<Backend> backends) {
     if (service.canarySlots().isEmpty()) {
       return backends;
@@ -119,8 +125,8 @@ final class ServiceFrontends {
   }
 
   /**
-   * The port that a task listens on for a published one, 0 if it does not know of it. During an
-   * update that is what the task's own version of the spec says.
+   * Returns the port on which a task listens for a published port, or 0 if the task's spec does not
+   * have that port. During an update, the task's own version of the spec decides.
    */
   private int target(Task task, PortSpec port) {
     if (task.specVersion() == allocatedFor) {
@@ -134,7 +140,9 @@ final class ServiceFrontends {
           return other.target();
         }
         if (other.name().equals(port.name()) && other.target() == port.target()) {
-          byKind = other.target(); // the same port, under a number that was changed or left open
+          // This is the same port, but its published number has changed or was assigned
+          // dynamically.
+          byKind = other.target();
         }
       }
     }
@@ -179,7 +187,10 @@ final class ServiceFrontends {
         weighted(backends));
   }
 
-  /** The ports that a task is known to listen on. */
+  /**
+   * Returns the ports on which a task is known to listen: the ports that its container or spec
+   * exposes, and the targets of its published ports.
+   */
   static Set<PortKey> exposed(Service service, Task task) {
     Set<PortKey> ports = new TreeSet<>();
     ContainerStatus container = task.status().container();
@@ -199,7 +210,10 @@ final class ServiceFrontends {
     return ports;
   }
 
-  /** A task's address on a network, of the same family as {@code like} if that is given. */
+  /**
+   * Returns the address at which a task is reached on a network, or null if the task is not
+   * attached to it. If {@code like} is not null, only attachments of the same address family count.
+   */
   private static @Nullable Ip address(Task task, NetworkId network, @Nullable Ip like) {
     for (Attachment attachment : task.attachments()) {
       if (attachment.network().equals(network)
@@ -211,8 +225,9 @@ final class ServiceFrontends {
   }
 
   /**
-   * Where a balancer reaches a task that has an address on a network. In user space any of the
-   * task's addresses will do, and it is the first one on which a server of its own listens.
+   * Returns the address at which a balancer reaches a task for one of its attachments. In the
+   * user-space data plane all of a task's addresses are equivalent, so the first is used, because a
+   * task's own server listens on that address.
    */
   private static Ip reached(Task task, Attachment attachment) {
     Attachment first = task.attachments().get(0);

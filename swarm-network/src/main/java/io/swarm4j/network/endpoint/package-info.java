@@ -1,4 +1,9 @@
-/** What a data plane has to serve: entries for clients, and the tasks behind them. */
+/**
+ * Computes what a data plane must serve: the published ports and virtual addresses of each service,
+ * and the tasks behind them.
+ *
+ * <p>Start reading at {@link io.swarm4j.network.endpoint.EndpointTable}.
+ */
 @Internal
 @NullMarked
 package io.swarm4j.network.endpoint;

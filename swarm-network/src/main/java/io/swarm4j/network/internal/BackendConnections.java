@@ -1,9 +1,10 @@
 package io.swarm4j.network.internal;
 
 /**
- * The connections of one backend of a balancer.
+ * The connection counts of one backend of a balancer.
  *
- * @param open being connected or open
- * @param accepted those that it has accepted since the counts were last taken
+ * @param open the number of connections that are open or being established
+ * @param accepted the number of connections that the backend has accepted since the counts were
+ *     last collected
  */
 public record BackendConnections(String backend, int open, long accepted) {}

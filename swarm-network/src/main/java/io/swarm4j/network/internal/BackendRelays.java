@@ -3,15 +3,18 @@ package io.swarm4j.network.internal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** The relays at which injected faults act between a balancer and its backends. Thread-safe. */
+/**
+ * Supplies the relays through which a balancer connects to its backends when network faults are
+ * injected. Implementations must be thread-safe.
+ */
 public interface BackendRelays {
 
   /**
-   * A client that a balancer has given to a backend.
+   * A balancer's assignment of a client to a backend.
    *
-   * @param frontend the address that the client has called
+   * @param frontend the address to which the client connected
    * @param backend the id of the backend
-   * @param address where the backend listens
+   * @param address the address on which the backend listens
    */
   record Choice(
       InetSocketAddress client,
@@ -20,12 +23,16 @@ public interface BackendRelays {
       InetSocketAddress address) {}
 
   /**
-   * Where the balancer has to connect. Blocks for a moment.
+   * Returns the address to which the balancer must connect to reach the chosen backend. This method
+   * may block briefly.
    *
    * @throws IOException if the backend refuses the connection
    */
   InetSocketAddress connect(Choice choice) throws IOException;
 
-  /** Where the balancer has to send the client's datagrams. Blocks for a moment. */
+  /**
+   * Returns the address to which the balancer must send the client's datagrams to reach the chosen
+   * backend. This method may block briefly.
+   */
   InetSocketAddress datagrams(Choice choice) throws IOException;
 }

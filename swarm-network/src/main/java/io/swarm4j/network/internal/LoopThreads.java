@@ -5,15 +5,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Makes the daemon threads of one owner, and waits for their end. Thread-safe. */
+/**
+ * A factory for the daemon threads of one component, which can also wait for these threads to exit.
+ * This class is thread-safe.
+ */
 public final class LoopThreads extends DefaultThreadFactory {
   private final String prefix;
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
   /**
-   * No thread yet.
+   * Creates a factory.
    *
-   * @param prefix beginning of the threads' names, which a number completes
+   * @param prefix the start of each thread's name, to which a sequence number is appended
    */
   public LoopThreads(String prefix) {
     super(prefix, true);
@@ -27,7 +30,7 @@ public final class LoopThreads extends DefaultThreadFactory {
     return thread;
   }
 
-  /** Waits for the end of each thread, up to a limit each. */
+  /** Waits for all threads of this factory to exit, for at most {@code limit} per thread. */
   public void join(Duration limit) throws InterruptedException {
     for (Thread thread : threads) {
       thread.join(limit.toMillis());

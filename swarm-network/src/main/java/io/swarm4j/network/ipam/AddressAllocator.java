@@ -18,28 +18,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of all networks of a swarm, by network.
+ * Allocates the IP addresses of all networks of a swarm.
  *
- * <p>A network may have several pools. Each holder gets one address per address family that the
- * network has, from the first pool of the family that has one free.
+ * <p>A network may have several pools. Each holder, such as a task, gets one address for each
+ * address family of the network, from the first pool of that family that has a free address.
  *
- * <p>Mutable and not thread-safe.
+ * <p>This class is mutable and not thread-safe.
  */
 public final class AddressAllocator {
   private final Map<NetworkId, List<AddressPool>> networks = new HashMap<>();
   private final CoolDown coolDown;
 
-  /** Freed addresses are given out again when no other is left. */
+  /**
+   * Creates an allocator that reuses released addresses without delay, but only when no unused
+   * address is left.
+   */
   public AddressAllocator() {
     this(CoolDown.NONE);
   }
 
-  /** Freed addresses have to cool down. */
+  /** Creates an allocator that reuses a released address only after the given cool-down. */
   public AddressAllocator(CoolDown coolDown) {
     this.coolDown = coolDown;
   }
 
-  /** Takes a network into service, or adds to it those of {@code pools} that it does not have. */
+  /**
+   * Registers a network with its pools. If the network is already registered, only the new pools
+   * are added.
+   */
   public void open(NetworkId network, List<IpPool> pools) {
     List<AddressPool> present = networks.computeIfAbsent(network, id -> new ArrayList<>());
     for (IpPool pool : pools) {
@@ -50,12 +56,15 @@ public final class AddressAllocator {
     }
   }
 
-  /** Forgets a network and all who hold addresses of it. */
+  /** Removes a network and all allocations in it. */
   public void close(NetworkId network) {
     networks.remove(network);
   }
 
-  /** Gives {@code holder} one address per family; empty, with nothing changed, if one is short. */
+  /**
+   * Allocates one address per address family of the network to {@code holder}. Returns an empty
+   * list and allocates nothing if any family has no free address.
+   */
   public List<Ip> allocate(NetworkId network, Id holder) {
     List<AddressPool> pools = pools(network);
     if (pools.size() == 1) {
@@ -80,10 +89,10 @@ public final class AddressAllocator {
   }
 
   /**
-   * As {@link #allocate(NetworkId, Id)}, with an address of the service's choice in place of the
-   * next one of its family.
+   * Allocates addresses to a task like {@link #allocate(NetworkId, Id)}, but uses the service's
+   * fixed address for that address's family. Returns an empty list if an address is not available.
    *
-   * @param fixed was reserved before
+   * @param fixed an address that was reserved for the service with {@link #reserve}
    */
   public List<Ip> allocate(NetworkId network, Id task, ServiceId service, Ip fixed) {
     AddressPool pool = poolOf(network, fixed);
@@ -102,13 +111,18 @@ public final class AddressAllocator {
     return List.of(fixed, other);
   }
 
-  /** See {@link AddressPool#reserve}. */
+  /**
+   * Reserves a fixed address on a network for the tasks of a service, and returns whether that
+   * succeeded. See {@link AddressPool#reserve}.
+   */
   public boolean reserve(NetworkId network, Ip ip, ServiceId service, Predicate<Id> own) {
     AddressPool pool = poolOf(network, ip);
     return pool != null && pool.reserve(ip, service, own);
   }
 
-  /** See {@link AddressPool#unreserve}. */
+  /**
+   * Cancels a service's reservation of an address on a network. See {@link AddressPool#unreserve}.
+   */
   public void unreserve(NetworkId network, Ip ip, ServiceId service) {
     AddressPool pool = poolOf(network, ip);
     if (pool != null) {
@@ -116,19 +130,28 @@ public final class AddressAllocator {
     }
   }
 
-  /** See {@link AddressPool#restore}. */
+  /**
+   * Records an existing allocation of an address on a network, and returns whether that succeeded.
+   * See {@link AddressPool#restore}.
+   */
   public boolean restore(NetworkId network, Ip ip, Id holder) {
     AddressPool pool = poolOf(network, ip);
     return pool != null && pool.restore(ip, holder);
   }
 
-  /** See {@link AddressPool#release}; also false if there is no such network. */
+  /**
+   * Releases an address on a network. Returns false if {@code holder} does not own the address, or
+   * the network is unknown. See {@link AddressPool#release}.
+   */
   public boolean release(NetworkId network, Ip ip, Id holder) {
     AddressPool pool = poolOf(network, ip);
     return pool != null && pool.release(ip, holder);
   }
 
-  /** See {@link AddressPool#giveBack}. */
+  /**
+   * Releases an address that was never used, so that it can be reused without a cool-down. See
+   * {@link AddressPool#giveBack}.
+   */
   public void giveBack(NetworkId network, Ip ip, Id holder) {
     AddressPool pool = poolOf(network, ip);
     if (pool != null) {
@@ -136,7 +159,10 @@ public final class AddressAllocator {
     }
   }
 
-  /** How long it is until an address of a network has cooled down; null if none has to. */
+  /**
+   * Returns the time until the next released address of a network finishes its cool-down, or null
+   * if no pool is waiting for a cool-down.
+   */
   public @Nullable Duration untilNext(NetworkId network) {
     return pools(network).stream()
         .map(AddressPool::untilNext)
@@ -146,20 +172,20 @@ public final class AddressAllocator {
         .orElse(null);
   }
 
-  /** The holder of an address; null if it has none. */
+  /** Returns the owner of an address, or null if it has none. */
   public @Nullable Id holder(NetworkId network, Ip ip) {
     AddressPool pool = poolOf(network, ip);
     return pool == null ? null : pool.holder(ip);
   }
 
-  /** All addresses of a network that have a holder. */
+  /** Returns all allocated addresses of a network with their owners. */
   public SortedMap<Ip, Id> holders(NetworkId network) {
     SortedMap<Ip, Id> all = new TreeMap<>();
     pools(network).forEach(pool -> all.putAll(pool.holders()));
     return all;
   }
 
-  /** How full the pools of a network are. */
+  /** Returns the size and the number of allocated addresses of each pool of a network. */
   public List<PoolUsage> usage(NetworkId network) {
     return pools(network).stream()
         .map(pool -> new PoolUsage(pool.subnet(), pool.total(), pool.held()))
@@ -173,7 +199,8 @@ public final class AddressAllocator {
   private @Nullable AddressPool poolOf(NetworkId network, Ip ip) {
     List<AddressPool> pools = pools(network);
     if (pools.size() == 1) {
-      return pools.get(0); // its own bounds decide
+      // The pool checks its own bounds, so the subnet need not be compared here.
+      return pools.get(0);
     }
     for (AddressPool pool : pools) {
       if (pool.subnet().contains(ip)) {

@@ -21,16 +21,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells, when a service is created or updated, which of the fixed addresses that it wants it can
- * not have.
+ * Checks whether the fixed addresses in a service spec are available, when the service is created
+ * or updated.
  */
 public final class AddressConflicts {
   private AddressConflicts() {}
 
   /**
-   * The faults of a spec with regard to its fixed addresses; looks at no task unless it has some.
+   * Returns a fault for each reason why a fixed address in the spec cannot be used. Tasks are
+   * inspected only if the spec has a fixed address.
    *
-   * @param self the service that is updated; null for a new one
+   * @param self the service that is being updated; null for a new service
    */
   public static List<Fault> check(State state, ServiceSpec spec, @Nullable ServiceId self) {
     List<Fault> faults = new ArrayList<>();
