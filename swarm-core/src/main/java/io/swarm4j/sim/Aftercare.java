@@ -12,11 +12,12 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * What users do for services that wait for them: a roll-out that is paused is resumed, and a
- * release whose tasks do not stay gets a successor. Any of that must bring the service back.
+ * Plays the user at the end of a simulation, for services that cannot converge without help. It
+ * resumes paused roll-outs, and gives a working image to services whose tasks always exit or fail
+ * to prepare. Every such service must converge afterwards.
  */
 final class Aftercare {
-  /** One that runs for ever. */
+  /** An image whose tasks start at once and run forever. */
   private static final String MENDED = "mended:1";
 
   private Aftercare() {}
@@ -39,7 +40,11 @@ final class Aftercare {
     }
   }
 
-  /** A release that is held needs jobs that can complete, and its promotion. */
+  /**
+   * Applies a change to a service whose releases may be held. A held release needs its preceding
+   * jobs to complete and needs a promotion, so this method also gives the jobs a working image and
+   * promotes the release.
+   */
   private static Service release(Transaction tx, ServiceId id, UnaryOperator<ServiceSpec> change) {
     Service service = Objects.requireNonNull(tx.service(id));
     for (String name : service.spec().effectiveUpdate().before()) {
@@ -52,7 +57,10 @@ final class Aftercare {
     return changed.hold() == null ? changed : ServiceWrites.promote(tx, changed);
   }
 
-  /** What is still on its way, where no service may wait for its users any more. */
+  /**
+   * Returns the reasons why the swarm has not settled, including services that still need a user's
+   * help. Returns an empty list if it has settled.
+   */
   static List<String> problems(SimulatedCluster cluster) {
     List<String> problems = new ArrayList<>(Settled.problems(cluster));
     for (Service service : cluster.view().services()) {

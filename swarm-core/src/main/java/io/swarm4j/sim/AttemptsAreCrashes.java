@@ -20,15 +20,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A slot is given up after as many crashes under the current spec as its restart policy says, and
- * after nothing else: no drain, lost node, update or move.
+ * Checks that the engine stops restarting a slot only when the restart policy says so. Only crashes
+ * under the current spec may count as restart attempts. Drains, lost nodes, updates and moves must
+ * not count.
  */
 final class AttemptsAreCrashes implements Invariant {
   private final Map<Slot, Count> counts = new HashMap<>();
 
   private record Slot(ServiceId service, SlotKey key) {}
 
-  /** The tasks of a slot that ended by themselves under one spec. */
+  /** Counts the tasks of a slot that exited on their own under one spec version. */
   private static final class Count {
     private final long version;
     private int crashes;
@@ -67,7 +68,8 @@ final class AttemptsAreCrashes implements Invariant {
       count = new Count(version);
       counts.put(slot, count);
     }
-    return count.version == version ? count : new Count(version); // of an earlier spec
+    // A task of an earlier spec version gets a throwaway counter.
+    return count.version == version ? count : new Count(version);
   }
 
   private static boolean endedByItself(Task task) {
@@ -90,7 +92,7 @@ final class AttemptsAreCrashes implements Invariant {
     if (last == null
         || last.desiredState() == TaskState.REMOVE
         || last.specVersion() != service.specVersion()) {
-      return; // scaled down, or about to be filled
+      return; // The slot was scaled away or is about to get a new task.
     }
     RestartPolicy policy = service.spec().task().effectiveRestart();
     boolean unwanted =
@@ -112,7 +114,7 @@ final class AttemptsAreCrashes implements Invariant {
     }
   }
 
-  /** How often a task has crashed can not be told from one state. */
+  /** Does nothing, because a single state does not show how often a slot has crashed. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

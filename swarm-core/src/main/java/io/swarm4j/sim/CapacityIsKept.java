@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A node that gets a task has room for it: resources, named units, host ports, and no more tasks of
- * a service than its placement allows.
+ * Checks that a task is assigned only to a node with enough capacity. This covers reserved
+ * resources, named generic resources, host ports and the service's maximum number of replicas per
+ * node.
  */
 final class CapacityIsKept implements Invariant {
 
@@ -46,7 +47,10 @@ final class CapacityIsKept implements Invariant {
     touched.forEach(node -> checkNode(commit.after(), node, placed, breach));
   }
 
-  /** Whether it asks for anything that can run out. */
+  /**
+   * Returns whether the task needs anything that a node can run out of, that is, reserved
+   * resources, ports or a share of a per-node replica limit.
+   */
   private static boolean isConstrained(State state, Task task) {
     ServiceSpec spec = state.specOf(task);
     return !spec.task().resources().reserved().isNone()
@@ -105,7 +109,11 @@ final class CapacityIsKept implements Invariant {
     }
   }
 
-  /** Tasks that start only when one of their slot has ended on the same node, in its room. */
+  /**
+   * Returns the tasks on a node that will start only after an earlier task of their slot has
+   * stopped on the same node. Such a task reuses its predecessor's capacity, so it does not count
+   * against the node.
+   */
   private static Set<TaskId> heirs(State state, NodeId node) {
     return state.tasksOn(node).stream()
         .filter(task -> task.desiredState() == TaskState.READY)
@@ -120,8 +128,9 @@ final class CapacityIsKept implements Invariant {
   }
 
   /**
-   * The tasks of its service that a task's limit had to count: those that were there when it was
-   * placed, and those with a limit at least as strict. A task of a laxer spec may come after it.
+   * Returns how many tasks of the same service on the node count against a task's per-node replica
+   * limit. These are the tasks that were already there when it was placed, and the tasks whose own
+   * limit is at least as strict. A task with a looser limit may legitimately arrive later.
    */
   private static long counted(
       State state, Task task, NodeId node, Set<TaskId> placed, Set<TaskId> heirs) {

@@ -4,8 +4,8 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method whose result callers must use, because it alone tells of a timeout or failure.
- * Error Prone recognizes the annotation by its simple name, so it needs no library.
+ * Marks a method whose result callers must use, because only the result reports a timeout or a
+ * failure. Error Prone recognizes the annotation by its simple name, so no library is needed.
  */
 @Target(ElementType.METHOD)
 @interface CheckReturnValue {}

@@ -4,7 +4,10 @@ import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
 
-/** Another story, during which the wall clock of every machine steps forward and back. */
+/**
+ * Adds clock faults to another scenario, so that the wall clocks of the machines jump forward and
+ * back while the scenario runs.
+ */
 final class ClockStory extends Story {
   private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
   private static final List<String> WORKERS = List.of("w1", "w2", "w3", "w4", "w5");
@@ -13,7 +16,10 @@ final class ClockStory extends Story {
           Duration.ofSeconds(5), Duration.ofMinutes(3), Duration.ofHours(2), Duration.ofDays(1));
   private static final Duration LENGTH = Duration.ofMinutes(4);
 
-  /** The swarm believes a clock that was set back only after some heartbeats. */
+  /**
+   * The pause between two clock faults on managers. The swarm accepts a clock that was set back
+   * only after several heartbeats.
+   */
   private static final Duration TO_AGREE = Duration.ofSeconds(40);
 
   private ClockStory(Plan plan, Chance chance) {
@@ -40,7 +46,10 @@ final class ClockStory extends Story {
     }
   }
 
-  /** Returns when the clock is put right. */
+  /**
+   * Adds a fault that skews a machine's clock for up to a minute, and returns the time at which the
+   * clock is corrected.
+   */
   private Duration step(String machine, Duration from) {
     Duration to = from.plus(chance.between(Duration.ZERO, Duration.ofMinutes(1)));
     Duration by = chance.withProbability(0.5) ? any(STEPS) : any(STEPS).negated();

@@ -9,9 +9,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Three copies of an application form a cluster and run its workers, while they are killed, paused,
- * cut off, reconfigured and upgraded, and lose their disks: densely while they meet, and then now
- * and again.
+ * Generates the steps of the {@code cluster} scenario, in which three instances of an application
+ * form a cluster and run its declared workers. The instances are killed, paused, disconnected,
+ * reconfigured and upgraded, and they lose their disks. Faults are frequent while the cluster
+ * forms, and occasional afterwards.
  */
 final class ClusterStory extends Story {
   private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
@@ -30,7 +31,12 @@ final class ClusterStory extends Story {
     return scenario(true);
   }
 
-  /** The same, with or without the cluster's id in the configuration of later copies. */
+  /**
+   * Returns the {@code cluster} scenario.
+   *
+   * @param withClusterId whether the empty instances that the scenario may start later are
+   *     configured with the id of the existing cluster
+   */
   static Scenario scenario(boolean withClusterId) {
     return new Scenario(
         "cluster",
@@ -109,7 +115,10 @@ final class ClusterStory extends Story {
     }
   }
 
-  /** During a fault, an operator restarts a member with another list or secret, and undoes that. */
+  /**
+   * Adds a fault in which an operator restarts a member with a different member list or secret, and
+   * later reverts the change.
+   */
   private void reconfigure(String member, Duration end) {
     boolean list = chance.withProbability(0.5);
     BiConsumer<SimulatedMembers, Boolean> change =

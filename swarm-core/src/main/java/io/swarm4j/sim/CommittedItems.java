@@ -6,18 +6,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is committed, in order, from the last snapshot on, and how replicas come to have it. */
+/**
+ * The committed part of the simulated replicated log. It holds the entries since the last snapshot
+ * in order, and delivers them to the replicas.
+ */
 final class CommittedItems {
-  /** Entries between two snapshots; a replica that is further behind gets the snapshot. */
+  /**
+   * The number of log items between two snapshots. A replica that needs items which were discarded
+   * receives the snapshot instead.
+   */
   private static final int SNAPSHOT_INTERVAL = 1_024;
 
   private final List<Item> items = new ArrayList<>();
-  private long first; // number of the first entry that is kept
+  private long first; // This is the log index of the first retained item.
   private Snapshot snapshot = Snapshot.NONE;
   private Snapshot nextSnapshot = Snapshot.NONE;
   private long nextFirst;
 
-  /** What stands in the log: an entry or, where there is none, the beginning of a term. */
+  /**
+   * An item of the log. It is either an entry or, if {@code entry} is null, the start of a term.
+   */
   private record Item(long term, @Nullable LogEntry entry) {}
 
   private record Snapshot(View state, long term) {
@@ -32,7 +40,7 @@ final class CommittedItems {
     items.add(new Item(term, null));
   }
 
-  /** Forgets all items; replicas continue from that state. */
+  /** Discards all items and makes the given state the snapshot from which replicas continue. */
   void restore(View state, long term) {
     first = end();
     nextFirst = first;
@@ -41,12 +49,15 @@ final class CommittedItems {
     nextSnapshot = snapshot;
   }
 
-  /** Number of the next item. */
+  /** Returns the log index that the next item will get. */
   long end() {
     return first + items.size();
   }
 
-  /** Hands a replica the items up to a number that it lacks; on its manager's loop. */
+  /**
+   * Delivers the items that a replica lacks, up to but excluding index {@code upTo}. Must be called
+   * on the loop of the replica's manager.
+   */
   void deliver(SimulatedLog log, long upTo) {
     Voter voter = log.voter;
     if (voter.log != log || !log.isOpen()) {
@@ -72,7 +83,10 @@ final class CommittedItems {
     log.replica().termBegan(term);
   }
 
-  /** Forgets old items once a replica that has all of them, the leader's, is far enough. */
+  /**
+   * Takes a snapshot of the leader's replica if it has applied all items and the snapshot interval
+   * has passed. The items before the previous snapshot are then discarded.
+   */
   void compact(SimulatedLog log) {
     if (log.voter.applied == end() && log.voter.applied - nextFirst > SNAPSHOT_INTERVAL) {
       items.subList(0, (int) (nextFirst - first)).clear();

@@ -17,9 +17,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The {@link WorkloadStory} where there is not room for all: services and jobs reserve processors
- * and host ports, keep data on their nodes, seek or shun each other, and have priorities. Updates
- * change what they ask for, and the swarm is rebalanced.
+ * Generates the steps of the {@code contention} scenario, a variant of {@link WorkloadStory} in
+ * which the nodes lack the capacity for all tasks. Services and jobs reserve CPUs and host ports,
+ * keep data on their nodes, and have affinities and priorities. Updates change these requirements,
+ * and the swarm is rebalanced.
  */
 final class ContentionStory {
   private static final String ZONE = "node.labels.zone";
@@ -56,7 +57,12 @@ final class ContentionStory {
     }
   }
 
-  /** Something that a service asks of the nodes, and how its spec says so. */
+  /**
+   * A scheduling requirement of a service.
+   *
+   * @param what the description that appears in the plan
+   * @param change adds the requirement to a spec
+   */
   private record Demand(String what, UnaryOperator<ServiceSpec> change) {}
 
   private Function<ServiceSpec, ServiceSpec> demands() {
@@ -79,7 +85,10 @@ final class ContentionStory {
     return new Demand(cpus + " CPUs", spec -> spec.withTask(spec.task().withResources(resources)));
   }
 
-  /** Not for a scheduled job: it would end other tasks every minute, and nothing would settle. */
+  /**
+   * Returns a requirement that sets a random priority. Scheduled jobs are left unchanged, because
+   * they would preempt other tasks every minute and the swarm would never settle.
+   */
   private Demand priority() {
     int priority = 10 * chance.nextInt(3);
     return new Demand(
@@ -117,7 +126,10 @@ final class ContentionStory {
     return new Demand("a limit of " + most, placed(old -> old.withMaxReplicasPerNode(most)));
   }
 
-  /** Global services have no choice of nodes. */
+  /**
+   * Returns a function that changes the placement of a spec. It leaves global services unchanged,
+   * because they have no choice of nodes.
+   */
   private static UnaryOperator<ServiceSpec> placed(UnaryOperator<Placement> change) {
     return spec ->
         spec.mode().isGlobal()

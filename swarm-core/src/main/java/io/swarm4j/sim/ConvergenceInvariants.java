@@ -27,26 +27,34 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what the swarm says and decides with what really runs on its machines.
+ * Checks what the managers report and decide about convergence against the tasks that actually run
+ * on the simulated machines.
  *
- * <p>The managers are not blamed for what they cannot know: a task that has ended on a node that
- * they take for connected, and whose report or missing heartbeats are still to come.
+ * <p>The checks tolerate what the managers cannot know yet. A task may have exited on a node that
+ * still counts as connected, while its status report or the heartbeat timeout is still to come.
  */
 final class ConvergenceInvariants {
   static final String AWAIT = "a service that has converged really runs";
   static final String UPDATE = "an update completes only once a task of it has run";
   static final String HANDOVER = "the old task serves until the new one listens";
 
-  /** So late that no task is too young: only the state decides. */
+  /**
+   * An offset added to the current time when convergence is evaluated. It is so large that no task
+   * counts as recently started, so the result depends on the state alone.
+   */
   private static final Duration LATER = Duration.ofDays(1);
 
   private final SimulatedCluster cluster;
   private final BiConsumer<String, String> breach;
 
-  /** When the last roll-out of each service began of which a task has started. */
+  /** For each service, the start time of the latest roll-out in which a task has started. */
   private final Map<ServiceId, Instant> proven = new HashMap<>();
 
-  /** Reports the rule that does not hold, and how, to {@code breach}. */
+  /**
+   * Creates the checks for one swarm.
+   *
+   * @param breach receives the name of each violated invariant and a description of the violation
+   */
   ConvergenceInvariants(SimulatedCluster cluster, BiConsumer<String, String> breach) {
     this.cluster = cluster;
     this.breach = breach;
@@ -123,7 +131,10 @@ final class ConvergenceInvariants {
             || status.state() == UpdateStatus.State.ROLLBACK_COMPLETED);
   }
 
-  /** Tasks are deleted when their service is scaled down, and have run all the same. */
+  /**
+   * Records that a task of the service's current roll-out has started. This is remembered here
+   * because scaling down may delete the task before the update completes.
+   */
   private void noteStart(View view, Task task) {
     Service service = view.service(task.serviceId());
     UpdateStatus update = service == null ? null : service.updateStatus();
@@ -151,7 +162,10 @@ final class ConvergenceInvariants {
     }
   }
 
-  /** Looks at a task that served until now, and is told to end. */
+  /**
+   * Checks that a serving task is not told to stop before its replacement can take over. This
+   * applies to start-first updates, and to global services whose placement has changed.
+   */
   private void checkHandover(View view, Task old) {
     Service service = view.service(old.serviceId());
     Reason why = old.status().reason();

@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Services of which it is easy to say too early that they are done, on workers that are shut down,
- * halted and started again. The network and the managers do not fail, so that every word arrives.
+ * Generates the steps of the {@code convergence} scenario. Its services start slowly, crash
+ * repeatedly or have fixed addresses, so they can easily be reported as converged too early.
+ * Workers are shut down, halted and restarted. The network and the managers never fail, so that
+ * every status report arrives.
  */
 final class ConvergenceStory extends Story {
   static final String CLOSED = "the tasks of a node that was shut down are known to have ended";
@@ -39,7 +41,10 @@ final class ConvergenceStory extends Story {
     super(plan, chance);
   }
 
-  /** One that crashes after an update has stopped watching it. */
+  /**
+   * Adds the image "crashing", whose tasks exit only after the monitoring period of an update has
+   * passed.
+   */
   static SimulationOptions.Builder images(SimulationOptions.Builder swarm) {
     return swarm.image("crashing", SimulatedImage.exits(Duration.ofSeconds(8), 1));
   }

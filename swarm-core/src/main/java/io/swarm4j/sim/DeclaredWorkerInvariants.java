@@ -22,19 +22,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the workers of a simulated cluster to what their users rely on, by what really runs: one
- * holder of a slot at a time, with rising tokens; no slot without one for long; and each scheduled
- * run once.
+ * Checks the guarantees of declared workers (singletons, shards and scheduled jobs) against the
+ * tasks that actually run in a simulated cluster. Each slot must have one holder at a time, with
+ * increasing fencing tokens. No slot may stay empty for long, and each scheduled run must happen
+ * exactly once.
  */
 final class DeclaredWorkerInvariants {
   private static final String ONE_HOLDER = "a resource never sees two holders at work";
   private static final String EACH_RUN_ONCE = "no scheduled run is lost or doubled";
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long a member that resumes may take to notice that its lease has expired. */
+  /** How long a member that resumes from a pause may take to notice that its lease has expired. */
   private static final Duration NOTICE = Duration.ofMillis(500);
 
-  /** How long after the last fault a swarm with a leader has all slots filled. */
+  /** The time after the last fault by which a swarm with a leader must have filled all slots. */
   private static final Duration RECOVERY = Duration.ofSeconds(20);
 
   private final SimulatedCluster cluster;
@@ -45,7 +46,10 @@ final class DeclaredWorkerInvariants {
   private Instant disturbed;
   private List<String> running = List.of();
 
-  /** What a fence protects; it outlasts a service that is replaced. */
+  /**
+   * The resource that a fenced slot protects. It is identified by the service's name, so it stays
+   * the same when the service is removed and created again.
+   */
   private record Resource(String service, SlotKey slot) {}
 
   private record Holder(Resource resource, ServiceId service, long token) {}
@@ -97,7 +101,10 @@ final class DeclaredWorkerInvariants {
     }
   }
 
-  /** A task begins to work, and shows its token. */
+  /**
+   * Checks a task that is starting. Its fencing token must not be lower than the previous token of
+   * its slot, and no other holder of the slot may be active.
+   */
   void starting(String machine, TaskId task) {
     Holder holder = holders.get(task);
     if (holder == null || cluster.machine(machine).paused) {
@@ -113,14 +120,21 @@ final class DeclaredWorkerInvariants {
     }
   }
 
-  /** The holders on members that can act, but for one; two of a resource are a breach. */
+  /**
+   * Returns the active holder of each resource, and reports a violation if a resource has two.
+   * Tasks on members that are paused or have just resumed are ignored.
+   *
+   * @param except a task to ignore, or null
+   */
   private Map<Resource, Holder> working(@Nullable TaskId except) {
     Map<Resource, Holder> found = new HashMap<>();
     Instant noticed = cluster.time().now().minus(NOTICE);
     for (String machine : cluster.machines()) {
       if (cluster.machine(machine).paused
           || resumed.getOrDefault(machine, Instant.MIN).isAfter(noticed)) {
-        continue; // its token is all that keeps it out
+        // This member cannot know yet that its lease has expired. Only its outdated token keeps it
+        // from writing.
+        continue;
       }
       for (TaskId task : cluster.runtime(machine).runningTasks()) {
         Holder holder = task.equals(except) ? null : holders.get(task);
@@ -159,7 +173,10 @@ final class DeclaredWorkerInvariants {
     }
   }
 
-  /** Whether an update or a rebalancing may have stopped one of its tasks a moment ago. */
+  /**
+   * Returns whether a task of the service changed within the last poll interval. An update or a
+   * rebalancing may then have just stopped that task.
+   */
   private boolean isMoving(Service service) {
     Instant recently = cluster.time().now().minus(POLL_INTERVAL);
     return cluster.view().tasksOf(service.id()).stream()
@@ -178,7 +195,10 @@ final class DeclaredWorkerInvariants {
     return images != null && images.registered().stream().anyMatch(each -> each.endsWith(image));
   }
 
-  /** What is still on its way; empty if nothing is. */
+  /**
+   * Returns the scheduled runs that are overdue or unfinished, as descriptions. Returns an empty
+   * list if the schedule is up to date.
+   */
   List<String> problems() {
     List<String> found = new ArrayList<>();
     if (cluster.options().parts() instanceof SimulatedApplication) {

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A task that does not run says why; "on its way" will do for a task that has no node yet, but only
- * for as long as managers are at work.
+ * Checks that every task that is not running has a reason in its status. The generic reason "in
+ * progress" is acceptable for a task without a node, but only for 30 seconds.
  */
 final class EveryTaskHasAReason implements Invariant {
   private static final Duration MAX_TRANSIT_TIME = Duration.ofSeconds(30);

@@ -15,103 +15,163 @@ public final class Fault extends InjectedFault {
     super(fault);
   }
 
-  /** See {@link InjectedFault#of(String, Consumer)}. */
+  /**
+   * Calls {@link InjectedFault#of(String, Consumer)} and returns the result as the deprecated
+   * {@code Fault} type.
+   */
   public static Fault of(String text, Consumer<SimulatedCluster> begin) {
     return new Fault(InjectedFault.of(text, begin));
   }
 
-  /** See {@link InjectedFault#of(String, Consumer, Consumer)}. */
+  /**
+   * Calls {@link InjectedFault#of(String, Consumer, Consumer)} and returns the result as the
+   * deprecated {@code Fault} type.
+   */
   public static Fault of(
       String text, Consumer<SimulatedCluster> begin, Consumer<SimulatedCluster> end) {
     return new Fault(InjectedFault.of(text, begin, end));
   }
 
-  /** See {@link InjectedFault#powerOff(String)}. */
+  /**
+   * Calls {@link InjectedFault#powerOff(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault powerOff(String machine) {
     return new Fault(InjectedFault.powerOff(machine));
   }
 
-  /** See {@link InjectedFault#destroy(String)}. */
+  /**
+   * Calls {@link InjectedFault#destroy(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault destroy(String machine) {
     return new Fault(InjectedFault.destroy(machine));
   }
 
-  /** See {@link InjectedFault#kill(String)}. */
+  /**
+   * Calls {@link InjectedFault#kill(String)} and returns the result as the deprecated {@code Fault}
+   * type.
+   */
   public static Fault kill(String machine) {
     return new Fault(InjectedFault.kill(machine));
   }
 
-  /** See {@link InjectedFault#leaderLoss()}. */
+  /**
+   * Calls {@link InjectedFault#leaderLoss()} and returns the result as the deprecated {@code Fault}
+   * type.
+   */
   public static Fault leaderLoss() {
     return new Fault(InjectedFault.leaderLoss());
   }
 
-  /** See {@link InjectedFault#closing()}. */
+  /**
+   * Calls {@link InjectedFault#closing()} and returns the result as the deprecated {@code Fault}
+   * type.
+   */
   public static Fault closing() {
     return new Fault(InjectedFault.closing());
   }
 
-  /** See {@link InjectedFault#leadershipLoss()}. */
+  /**
+   * Calls {@link InjectedFault#leadershipLoss()} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault leadershipLoss() {
     return new Fault(InjectedFault.leadershipLoss());
   }
 
-  /** See {@link InjectedFault#isolation(String)}. */
+  /**
+   * Calls {@link InjectedFault#isolation(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault isolation(String machine) {
     return new Fault(InjectedFault.isolation(machine));
   }
 
-  /** See {@link InjectedFault#muteness(String)}. */
+  /**
+   * Calls {@link InjectedFault#muteness(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault muteness(String machine) {
     return new Fault(InjectedFault.muteness(machine));
   }
 
-  /** See {@link InjectedFault#deafness(String)}. */
+  /**
+   * Calls {@link InjectedFault#deafness(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault deafness(String machine) {
     return new Fault(InjectedFault.deafness(machine));
   }
 
-  /** See {@link InjectedFault#partition(List, List)}. */
+  /**
+   * Calls {@link InjectedFault#partition(List, List)} and returns the result as the deprecated
+   * {@code Fault} type.
+   */
   public static Fault partition(List<String> some, List<String> others) {
     return new Fault(InjectedFault.partition(some, others));
   }
 
-  /** See {@link InjectedFault#network(NetworkConditions)}. */
+  /**
+   * Calls {@link InjectedFault#network(NetworkConditions)} and returns the result as the deprecated
+   * {@code Fault} type.
+   */
   public static Fault network(NetworkConditions conditions) {
     return new Fault(InjectedFault.network(conditions));
   }
 
-  /** See {@link InjectedFault#slowDisk(String, Duration)}. */
+  /**
+   * Calls {@link InjectedFault#slowDisk(String, Duration)} and returns the result as the deprecated
+   * {@code Fault} type.
+   */
   public static Fault slowDisk(String machine, Duration perWrite) {
     return new Fault(InjectedFault.slowDisk(machine, perWrite));
   }
 
-  /** See {@link InjectedFault#fullDisk(String)}. */
+  /**
+   * Calls {@link InjectedFault#fullDisk(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault fullDisk(String machine) {
     return new Fault(InjectedFault.fullDisk(machine));
   }
 
-  /** See {@link InjectedFault#clockSkew(String, Duration)}. */
+  /**
+   * Calls {@link InjectedFault#clockSkew(String, Duration)} and returns the result as the
+   * deprecated {@code Fault} type.
+   */
   public static Fault clockSkew(String machine, Duration skew) {
     return new Fault(InjectedFault.clockSkew(machine, skew));
   }
 
-  /** See {@link InjectedFault#slowRuntime(String, Duration)}. */
+  /**
+   * Calls {@link InjectedFault#slowRuntime(String, Duration)} and returns the result as the
+   * deprecated {@code Fault} type.
+   */
   public static Fault slowRuntime(String machine, Duration extra) {
     return new Fault(InjectedFault.slowRuntime(machine, extra));
   }
 
-  /** See {@link InjectedFault#failingRuntime(String, double)}. */
+  /**
+   * Calls {@link InjectedFault#failingRuntime(String, double)} and returns the result as the
+   * deprecated {@code Fault} type.
+   */
   public static Fault failingRuntime(String machine, double probability) {
     return new Fault(InjectedFault.failingRuntime(machine, probability));
   }
 
-  /** See {@link InjectedFault#crash(String, int)}. */
+  /**
+   * Calls {@link InjectedFault#crash(String, int)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault crash(String service, int exitCode) {
     return new Fault(InjectedFault.crash(service, exitCode));
   }
 
-  /** See {@link InjectedFault#unhealthy(String)}. */
+  /**
+   * Calls {@link InjectedFault#unhealthy(String)} and returns the result as the deprecated {@code
+   * Fault} type.
+   */
   public static Fault unhealthy(String service) {
     return new Fault(InjectedFault.unhealthy(service));
   }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Faults that come to a simulated swarm by themselves: at a time, for a while, or after something
- * has happened. Not thread-safe.
+ * Schedules faults in a simulated swarm, for example at a given time, for a given period, or when a
+ * condition becomes true. All times are virtual and are counted from the call that schedules the
+ * fault. Scheduled faults take effect only while virtual time passes.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class FaultScript {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -21,26 +24,32 @@ public final class FaultScript {
     this.cluster = cluster;
   }
 
-  /** Lets a fault begin now. */
+  /** Begins a fault immediately. The script never ends it. */
   public FaultScript now(InjectedFault fault) {
     fault.begin(cluster);
     return this;
   }
 
-  /** Lets a fault begin once {@code delay} has passed from now. */
+  /** Schedules a fault to begin after the given delay. The script never ends it. */
   public FaultScript at(Duration delay, InjectedFault fault) {
     later(delay, () -> fault.begin(cluster));
     return this;
   }
 
-  /** Lets a fault last from one moment to another, both counted from now. */
+  /**
+   * Schedules a fault to begin after {@code from} and to end after {@code to}. Both delays are
+   * counted from now.
+   */
   public FaultScript during(Duration from, Duration to, InjectedFault fault) {
     later(from, () -> fault.begin(cluster));
     later(to, () -> fault.end(cluster));
     return this;
   }
 
-  /** Lets a fault begin as soon as the committed state satisfies a condition. */
+  /**
+   * Schedules a fault to begin once, when the committed state first satisfies a condition. The
+   * condition is polled every 50 ms of virtual time.
+   */
   public FaultScript after(Predicate<View> condition, InjectedFault fault) {
     if (condition.test(cluster.view())) {
       later(Duration.ZERO, () -> fault.begin(cluster));
@@ -50,7 +59,10 @@ public final class FaultScript {
     return this;
   }
 
-  /** Lets a fault begin with a probability each time that {@code period} has passed. */
+  /**
+   * Schedules a fault to begin with the given probability at the end of every {@code period}. This
+   * repeats until {@link #cancel()} is called.
+   */
   public FaultScript withProbability(double probability, Duration period, InjectedFault fault) {
     InjectedFault possible = fault.withProbability(probability);
     later(
@@ -63,11 +75,11 @@ public final class FaultScript {
   }
 
   /**
-   * Lets faults come and go for a while, drawn from the swarm's seed: machines that fail, lines
-   * that are cut, disks, clocks and runtimes that go wrong.
+   * Schedules random faults of machines, the network, disks, clocks and runtimes. The swarm's seed
+   * determines the faults and their times.
    *
-   * @param span time during which faults begin and end
-   * @param count how many
+   * @param span the period, counted from now, in which every fault begins and ends
+   * @param count the number of faults
    */
   public FaultScript random(Duration span, int count) {
     for (int i = 0; i < count; i++) {
@@ -79,9 +91,9 @@ public final class FaultScript {
   }
 
   /**
-   * Lets a fault begin now.
+   * Begins a fault immediately.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #now(InjectedFault)}
    */
   @Deprecated
   public FaultScript now(Fault fault) {
@@ -89,9 +101,9 @@ public final class FaultScript {
   }
 
   /**
-   * Lets a fault begin once {@code delay} has passed from now.
+   * Schedules a fault to begin after the given delay.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #at(Duration, InjectedFault)}
    */
   @Deprecated
   public FaultScript at(Duration delay, Fault fault) {
@@ -99,9 +111,9 @@ public final class FaultScript {
   }
 
   /**
-   * Lets a fault last from one moment to another.
+   * Schedules a fault to begin after {@code from} and to end after {@code to}.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #during(Duration, Duration, InjectedFault)}
    */
   @Deprecated
   public FaultScript during(Duration from, Duration to, Fault fault) {
@@ -109,9 +121,9 @@ public final class FaultScript {
   }
 
   /**
-   * Lets a fault begin as soon as a condition holds.
+   * Schedules a fault to begin when the committed state first satisfies a condition.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #after(Predicate, InjectedFault)}
    */
   @Deprecated
   public FaultScript after(Predicate<View> condition, Fault fault) {
@@ -119,16 +131,19 @@ public final class FaultScript {
   }
 
   /**
-   * Lets a fault begin with a probability each time that {@code period} has passed.
+   * Schedules a fault to begin with the given probability at the end of every {@code period}.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #withProbability(double, Duration, InjectedFault)}
    */
   @Deprecated
   public FaultScript withProbability(double probability, Duration period, Fault fault) {
     return withProbability(probability, period, (InjectedFault) fault);
   }
 
-  /** Takes back all that has not begun; what has begun does not end by itself any more. */
+  /**
+   * Cancels all scheduled beginnings and ends of faults. A fault that has already begun therefore
+   * stays in effect. Use {@link SimulatedCluster#heal()} to end such faults.
+   */
   public void cancel() {
     timers.forEach(Timer::cancel);
     timers.clear();

@@ -21,8 +21,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Every machine holds fenced slots. One after the other has a fault, during which an operator acts:
- * each pair of fault and action is drawn, with Docker's timing and with failover times.
+ * Generates the steps of the {@code fences} scenario, in which machines hold fenced slots, that is,
+ * slots that must never run two tasks at once. One machine at a time suffers a random fault, during
+ * which an operator performs a random action. The scenario uses both Docker's default timing and
+ * various failover times.
  */
 final class FencesStory extends Story {
   private static final List<String> MACHINES = List.of("m1", "m2", "m3", "w1", "w2");
@@ -80,7 +82,8 @@ final class FencesStory extends Story {
       case 4 -> plan.during(at, end, pause(machine));
       case 5 -> plan.during(at, end, copy(machine));
       case 6 -> plan.during(at, end, InjectedFault.closing());
-      case 7 -> { // as a firewall does it: the leader sees the connection close
+      // Reset the connection first, as a firewall does, so that the leader sees it close.
+      case 7 -> {
         plan.at(at, "reset the connection of " + machine, on(machine, FencesStory::reset));
         plan.during(at.plusMillis(5), end.plusMillis(5), InjectedFault.isolation(machine));
       }
@@ -121,7 +124,10 @@ final class FencesStory extends Story {
     }
   }
 
-  /** Takes only a backup since which the nodes and the cluster's settings have not changed. */
+  /**
+   * Restores the backup that is {@code age} backups older than the newest one. If the nodes or the
+   * cluster settings have changed since that backup, a newer one is restored, or none.
+   */
   private void restore(SimulatedCluster cluster, int age) {
     View now = cluster.view();
     backups.stream()
@@ -145,7 +151,7 @@ final class FencesStory extends Story {
     return spec.withTask(spec.task().withForceUpdate(spec.task().forceUpdate() + 1));
   }
 
-  @SuppressWarnings("NullAway") // the generated setter takes null, and does not say so
+  @SuppressWarnings("NullAway") // The generated setter accepts null but is not annotated.
   private void changeFailover(Duration when) {
     int seconds = any(FAILOVER_SECONDS);
     Duration failover = seconds == 0 ? null : Duration.ofSeconds(seconds);
@@ -190,7 +196,10 @@ final class FencesStory extends Story {
         });
   }
 
-  /** Without force, so only of a worker that is not ready. A new machine takes its name later. */
+  /**
+   * Returns a fault that removes a node without force, which succeeds only for a worker that is not
+   * ready. When the fault ends, a new worker with the same name replaces the removed node.
+   */
   private static InjectedFault removal(String name) {
     List<CompletionStage<NodeId>> removals = new ArrayList<>();
     return InjectedFault.of(

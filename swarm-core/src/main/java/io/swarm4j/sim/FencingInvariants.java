@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Holds fenced slots to one holder and rising tokens. What really runs counts, and not what the
- * managers know of it: also on a machine that is no node any more, or whose disk was copied.
+ * Checks that a fenced slot never runs two tasks at once, and that its fencing tokens increase. The
+ * check observes the tasks that actually run, not the managers' view of them. It therefore also
+ * covers machines that were removed from the swarm or whose disk was copied.
  */
 final class FencingInvariants {
   static final String ONE_HOLDER = "a fenced slot has one task that runs at most";
@@ -25,17 +26,27 @@ final class FencingInvariants {
   private final Map<Slot, Long> tokens = new HashMap<>();
   private final Set<TaskId> unguarded = new HashSet<>();
 
-  /** By the name of its service, so it outlasts a service that is removed and created again. */
+  /**
+   * Identifies a fenced slot. It uses the service's name, so it stays the same when the service is
+   * removed and created again.
+   */
   private record Slot(String scope, String service, SlotKey key, int iteration) {}
 
   private record Holder(String machine, SimulatedContainer container) {}
 
-  /** Tells {@code breach} the invariant that is broken, and how. */
+  /**
+   * Creates the checks for one swarm.
+   *
+   * @param breach receives the name of each violated invariant and a description of the violation
+   */
   FencingInvariants(BiConsumer<String, String> breach) {
     this.breach = breach;
   }
 
-  /** No agent can stop these tasks for now, so they are at work only while their lease says so. */
+  /**
+   * Records that no agent can currently stop these tasks, because their agent was killed or paused.
+   * Such a task counts as active only while it holds its lease.
+   */
   void unguarded(Collection<TaskId> tasks) {
     unguarded.addAll(tasks);
   }
@@ -44,7 +55,10 @@ final class FencingInvariants {
     unguarded.remove(task);
   }
 
-  /** An operator has used force against a machine, which waives the fence of its tasks. */
+  /**
+   * Forgets the tasks of a machine that an operator has removed by force, because a forced removal
+   * waives the fencing guarantee.
+   */
   void forced(String machine) {
     holders.values().forEach(all -> all.removeIf(holder -> holder.machine().equals(machine)));
   }

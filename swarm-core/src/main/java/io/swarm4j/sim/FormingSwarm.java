@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A swarm that a simulated member has founded, and that holds nothing yet: its voters, and who can
- * lead them. There may be several; the first that is formed gets the engine.
+ * A model of a swarm that a simulated member has founded but that holds no data yet. It tracks only
+ * the voters and their leader. Several such swarms may exist at once, and the first one that is
+ * completely formed continues on the real engine.
  */
 final class FormingSwarm {
   final String id;
@@ -28,17 +29,20 @@ final class FormingSwarm {
     voters.put(member, identity);
   }
 
-  /** Whether the identity on a member's disk has a vote. */
+  /** Returns whether the node id on a member's disk is a voter of this swarm. */
   boolean hasVoter(SimulatedMember member) {
     return member.identity() != null && member.identity().equals(voters.get(member));
   }
 
-  /** Takes away the vote of a member's former identity; whether there was one. */
+  /**
+   * Removes the voter that a member registered under its previous node id, and returns whether
+   * there was one.
+   */
   boolean removeFormer(SimulatedMember member) {
     return voters.remove(member) != null;
   }
 
-  /** The voter that leads; null if none has a majority in reach. */
+  /** Returns the member that is the leader, or null if no voter can reach a majority. */
   @Nullable SimulatedMember leader() {
     if (leader == null || !canLead(leader)) {
       leader = voters.keySet().stream().filter(this::canLead).findFirst().orElse(null);

@@ -18,20 +18,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A held release leaves the old one untouched, runs nowhere but in its canary slots, and gets past
- * its jobs only by one completed run of each.
+ * Checks the guarantees of a held release, that is, a release that waits for jobs, canaries or
+ * approval. The release must leave the tasks of the stable release untouched and must run only in
+ * its canary slots. It may proceed only after each of its preceding jobs has completed a run, and
+ * must not start such a job twice.
  */
 final class HeldReleasesAreWhole implements Invariant {
-  /** The label of a job that users do not run by hand, so that releases account for all runs. */
+  /**
+   * The label that marks a job which only releases start. Users never run such a job by hand, so
+   * every run must belong to a release.
+   */
   static final String RELEASES_ONLY = "run-by-releases-only";
 
-  /** The jobs of which a release may start another run. */
+  /** The jobs that a release is currently allowed to run once more. */
   private final Set<ServiceId> due = new HashSet<>();
 
-  /** For each such job the number of its last run that has completed. */
+  /** The number of the last completed run of each job that has the label {@link #RELEASES_ONLY}. */
   private final Map<ServiceId, Integer> completed = new HashMap<>();
 
-  /** For each held service, the last run that each such job had when the release began. */
+  /**
+   * For each service with a held release, the last run number that each preceding job had when the
+   * release began.
+   */
   private final Map<ServiceId, Map<ServiceId, Integer>> earlierRuns = new HashMap<>();
 
   @Override
@@ -156,7 +164,7 @@ final class HeldReleasesAreWhole implements Invariant {
     }
   }
 
-  /** No task runs a held release outside its canary slots. */
+  /** Checks that no task runs a held release outside its canary slots. */
   @Override
   public void check(State state, Consumer<String> breach) {
     for (Service service : state.services()) {

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A slot, or a run of a job in it, keeps no more ended tasks than the limit, for no longer than the
- * reaper needs; removed tasks leave no history.
+ * Checks that the task reaper enforces the task history limit. A slot, or one run of a job in a
+ * slot, may exceed the limit for at most 30 seconds. Terminated tasks whose desired state is REMOVE
+ * must be deleted within the same time.
  */
 final class HistoryIsLimited implements Invariant {
   private static final Duration TIME_TO_REAP = Duration.ofSeconds(30);
@@ -93,20 +94,29 @@ final class HistoryIsLimited implements Invariant {
     return limit >= 0 && runs.values().stream().anyMatch(run -> run.exceeds(limit));
   }
 
-  /** Crashes under the current spec count against the restart policy, and are kept for that. */
+  /**
+   * Returns whether a terminated task counts as a restart attempt under the slot's current spec.
+   * The reaper keeps such tasks because the restart policy counts them.
+   */
   private static boolean isAttempt(Service service, Task task) {
     return task.specVersion() == service.forSlot(task.slot()).specVersion()
         && task.state() != TaskState.SHUTDOWN
         && !TaskEnds.isWithItsNode(task);
   }
 
-  /** The tasks of a slot, of one run if it is a job, without what that has completed. */
+  /**
+   * Counts the tasks of a slot, or of one run of a job in the slot. Completed tasks of jobs are not
+   * counted.
+   */
   private static final class Run {
     private int all;
     private int ended;
     private int attempts;
 
-    /** Whether one could go: all but the last of the slot, and those that are counted. */
+    /**
+     * Returns whether there are more tasks than the limit and a terminated one could be deleted.
+     * The last task of the slot and the tasks that count as restart attempts must be kept.
+     */
     boolean exceeds(int limit) {
       int needed = Math.max(Math.min(attempts, limit), ended == all ? 1 : 0);
       return all > limit && ended > needed;

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two clients on each manager overwrite a few values while followers lag and leaders are replaced.
- * Their history must be linearizable.
+ * Generates the steps of the {@code histories} scenario. Two clients on each manager read and
+ * overwrite a few values while followers lag and leaders are replaced. The history of their calls
+ * must be linearizable.
  */
 final class HistoryStory extends Story {
   static final String INVARIANT = "histories of clients are linearizable";
@@ -26,7 +27,10 @@ final class HistoryStory extends Story {
   private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
   private static final int CLIENTS_PER_MANAGER = 2;
 
-  /** Clients begin their calls on a common beat, so that calls meet in one turn of the leader. */
+  /**
+   * The interval at which all clients start their calls. Starting together makes several calls land
+   * in the same turn of the leader's control loop.
+   */
   private static final Duration BEAT = Duration.ofMillis(100);
 
   private static final Duration WHOLE = Duration.ofSeconds(20);
@@ -44,7 +48,10 @@ final class HistoryStory extends Story {
         (plan, chance) -> new HistoryStory(plan, chance).writeWhole());
   }
 
-  /** The same story, and then a short history on the swarm that it has left. */
+  /**
+   * Returns the given scenario with an epilogue. After the swarm has settled, clients record a
+   * short history that must be linearizable.
+   */
   static Scenario after(Scenario story) {
     return new Scenario(
         story.name(),
@@ -80,7 +87,10 @@ final class HistoryStory extends Story {
     plan.at(length, "their history is checked", c -> {});
   }
 
-  /** Entries reach one of the followers of the moment late. */
+  /**
+   * Returns a fault that delays log entries on one manager, chosen among those that are followers
+   * when the fault begins.
+   */
   private InjectedFault lag() {
     Duration delay = Duration.ofMillis(20 + chance.nextInt(400));
     int which = chance.nextInt(MANAGERS.size());
@@ -110,7 +120,10 @@ final class HistoryStory extends Story {
         .toList();
   }
 
-  /** The clients of one swarm. Each waits for its answer, or for the end of its manager. */
+  /**
+   * Runs the clients of one swarm. Each client has one call in progress at a time, and starts the
+   * next when it has a response or its manager has restarted.
+   */
   private static final class Clients {
     private final SimulatedCluster cluster;
     private final Chance chance;
@@ -118,7 +131,7 @@ final class HistoryStory extends Story {
     private final String node;
     private final Map<Forwarder, RegisterClient> connections = new LinkedHashMap<>();
 
-    /** The manager for which each busy client waits. */
+    /** Maps each client with a call in progress to the forwarder of the manager that it called. */
     private final Map<String, Forwarder> busy = new LinkedHashMap<>();
 
     private boolean finished;

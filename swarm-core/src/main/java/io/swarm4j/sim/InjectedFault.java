@@ -11,9 +11,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that goes wrong in a simulated swarm, and may come right again.
+ * A fault that a test can inject into a simulated swarm, such as a power loss or a network
+ * partition. A fault has an action that begins it and an action that ends it. Creating a fault has
+ * no effect until it is passed to a {@link FaultScript} or a {@link Plan}.
  *
- * <p>A fault that names a machine which is not there (any more) does nothing.
+ * <p>Machines are named m1, m2, … for managers and w1, w2, … for workers. A fault does nothing if
+ * the machine that it names does not exist.
  */
 public class InjectedFault {
   private final String text;
@@ -27,31 +30,45 @@ public class InjectedFault {
     this.end = end;
   }
 
-  /** The same fault. */
+  /** Creates a copy of a fault. */
   InjectedFault(InjectedFault same) {
     this(same.text, same.begin, same.end);
   }
 
-  /** A fault of the user's own that does not end by itself. */
+  /**
+   * Returns a custom fault that does nothing when it ends.
+   *
+   * @param text the description that appears in the trace
+   * @param begin the action that begins the fault
+   */
   public static InjectedFault of(String text, Consumer<SimulatedCluster> begin) {
     return new InjectedFault(text, begin, cluster -> {});
   }
 
-  /** A fault of the user's own. */
+  /**
+   * Returns a custom fault.
+   *
+   * @param text the description that appears in the trace
+   * @param begin the action that begins the fault
+   * @param end the action that ends the fault
+   */
   public static InjectedFault of(
       String text, Consumer<SimulatedCluster> begin, Consumer<SimulatedCluster> end) {
     return new InjectedFault(text, begin, end);
   }
 
-  /** A machine loses power: its tasks are gone, its disk is not. It starts again at the end. */
+  /**
+   * Returns a fault in which a machine loses power. Its tasks are lost, but its disk is kept. The
+   * machine restarts when the fault ends.
+   */
   public static InjectedFault powerOff(String machine) {
     return onMachine(
         machine, "loses power", c -> c.powerOff(machine, false), c -> c.powerOn(machine));
   }
 
   /**
-   * A machine is shut down gracefully: its node ends its tasks, and tells the leader. It starts
-   * again at the end.
+   * Returns a fault in which a machine shuts down gracefully. Its node stops its tasks and notifies
+   * the leader. The machine restarts when the fault ends.
    */
   public static InjectedFault shutdown(String machine) {
     return onMachine(
@@ -61,18 +78,27 @@ public class InjectedFault {
         c -> c.powerOn(machine));
   }
 
-  /** A machine loses power, and a manager its disk. It starts again at the end. */
+  /**
+   * Returns a fault in which a machine loses power and, if it is a manager, also its disk. The
+   * machine restarts when the fault ends.
+   */
   public static InjectedFault destroy(String machine) {
     return onMachine(
         machine, "is destroyed", c -> c.powerOff(machine, true), c -> c.powerOn(machine));
   }
 
-  /** The engine's process on a machine dies, its tasks run on. It starts again at the end. */
+  /**
+   * Returns a fault that kills the node's process on a machine while its tasks keep running. The
+   * process restarts when the fault ends.
+   */
   public static InjectedFault kill(String machine) {
     return onMachine(machine, "is killed", c -> c.kill(machine), c -> c.powerOn(machine));
   }
 
-  /** Whichever machine leads loses power. It starts again at the end. */
+  /**
+   * Returns a fault in which the current leader's machine loses power. The machine restarts when
+   * the fault ends. The fault does nothing if there is no leader when it begins.
+   */
   public static InjectedFault leaderLoss() {
     String[] victim = new String[1];
     return of(
@@ -90,7 +116,10 @@ public class InjectedFault {
         });
   }
 
-  /** The whole swarm is closed, with all its tasks. It is opened again at the end. */
+  /**
+   * Returns a fault that closes the whole swarm by powering off all machines, which also ends all
+   * tasks. The machines restart with their disks when the fault ends.
+   */
   public static InjectedFault closing() {
     return of(
         "the swarm is closed",
@@ -98,12 +127,12 @@ public class InjectedFault {
         cluster -> cluster.machines().forEach(cluster::powerOn));
   }
 
-  /** The leader continues as a follower. */
+  /** Returns a fault in which the leader loses its leadership and continues as a follower. */
   public static InjectedFault leadershipLoss() {
     return of("leadership is lost", SimulatedCluster::deposeLeader);
   }
 
-  /** Nothing gets from or to a machine. */
+  /** Returns a fault that drops all messages to and from a machine. */
   public static InjectedFault isolation(String machine) {
     return onMachine(
         machine,
@@ -115,7 +144,9 @@ public class InjectedFault {
         cluster -> cluster.network().reconnect(machine));
   }
 
-  /** A machine hears others, but is not heard. */
+  /**
+   * Returns a fault that drops all messages from a machine. The machine still receives messages.
+   */
   public static InjectedFault muteness(String machine) {
     return onMachine(
         machine,
@@ -124,7 +155,7 @@ public class InjectedFault {
         cluster -> cluster.network().reconnect(machine));
   }
 
-  /** A machine is heard, but receives nothing. */
+  /** Returns a fault that drops all messages to a machine. The machine can still send messages. */
   public static InjectedFault deafness(String machine) {
     return onMachine(
         machine,
@@ -133,7 +164,7 @@ public class InjectedFault {
         cluster -> cluster.network().reconnect(machine));
   }
 
-  /** Two groups of machines can not talk with each other. */
+  /** Returns a fault that drops all messages between two groups of machines, in both directions. */
   public static InjectedFault partition(List<String> some, List<String> others) {
     return of(
         some + " and " + others + " are parted",
@@ -141,7 +172,10 @@ public class InjectedFault {
         cluster -> cluster.network().rejoin(some, others));
   }
 
-  /** The whole network behaves in another way. */
+  /**
+   * Returns a fault that changes the latency, loss, duplication and reordering of the whole
+   * network. The conditions are reset to {@link NetworkConditions#LAN} when the fault ends.
+   */
   public static InjectedFault network(NetworkConditions conditions) {
     return of(
         "the network turns to " + conditions,
@@ -149,7 +183,10 @@ public class InjectedFault {
         cluster -> cluster.network().conditions(NetworkConditions.LAN));
   }
 
-  /** Each write to a manager's disk takes so long. */
+  /**
+   * Returns a fault in which each write to a manager's disk takes the given time. It has no effect
+   * on a worker.
+   */
   public static InjectedFault slowDisk(String machine, Duration perWrite) {
     return onMachine(
         machine,
@@ -158,7 +195,10 @@ public class InjectedFault {
         cluster -> cluster.disk(machine, Duration.ZERO, false));
   }
 
-  /** A manager's disk takes no more writes. */
+  /**
+   * Returns a fault in which a manager's disk is full and rejects all writes. It has no effect on a
+   * worker.
+   */
   public static InjectedFault fullDisk(String machine) {
     return onMachine(
         machine,
@@ -168,8 +208,9 @@ public class InjectedFault {
   }
 
   /**
-   * A manager's disk completes no write, while its process and its network continue. A leader gives
-   * up the lead after three election timeouts, and at least 3 s, if the others can write.
+   * Returns a fault in which a manager's disk completes no writes, while its process and its
+   * network keep working. If the other managers can write, a leader with this fault steps down
+   * after three election timeouts, but no sooner than after 3 seconds.
    */
   public static InjectedFault hangingDisk(String machine) {
     return onMachine(
@@ -179,7 +220,10 @@ public class InjectedFault {
         cluster -> cluster.disk(machine, Duration.ZERO, false));
   }
 
-  /** A machine's clock is off. */
+  /**
+   * Returns a fault that shifts a machine's wall clock by the given amount. A negative amount sets
+   * the clock back.
+   */
   public static InjectedFault clockSkew(String machine, Duration skew) {
     return onMachine(
         machine,
@@ -188,7 +232,9 @@ public class InjectedFault {
         cluster -> cluster.skewClock(machine, Duration.ZERO));
   }
 
-  /** Preparations, starts and stops on a machine take so much longer. */
+  /**
+   * Returns a fault that adds a delay to every preparation, start and stop of a task on a machine.
+   */
   public static InjectedFault slowRuntime(String machine, Duration extra) {
     return onMachine(
         machine,
@@ -197,7 +243,10 @@ public class InjectedFault {
         cluster -> cluster.runtime(machine).slowDown(Duration.ZERO));
   }
 
-  /** Preparations and starts on a machine fail with this probability. */
+  /**
+   * Returns a fault in which each preparation and start of a task on a machine fails with the given
+   * probability, from 0 to 1.
+   */
   public static InjectedFault failingRuntime(String machine, double probability) {
     return onMachine(
         machine,
@@ -206,7 +255,10 @@ public class InjectedFault {
         cluster -> cluster.runtime(machine).failStarts(0));
   }
 
-  /** A running task of a service ends by itself. */
+  /**
+   * Returns a fault in which a random running task of a service exits with the given code. The
+   * fault does nothing if the service has no running task.
+   */
   public static InjectedFault crash(String service, int exitCode) {
     return of(
         "a task of " + service + " exits with " + exitCode,
@@ -218,7 +270,11 @@ public class InjectedFault {
         });
   }
 
-  /** The health probes of a running task of a service fail. */
+  /**
+   * Returns a fault in which the health probes of a random running task of a service start to fail.
+   * They keep failing after the fault ends. The fault does nothing if the service has no running
+   * task.
+   */
   public static InjectedFault unhealthy(String service) {
     return of(
         "a task of " + service + " turns unhealthy",
@@ -261,7 +317,10 @@ public class InjectedFault {
         });
   }
 
-  /** The same fault, which happens with this probability each time that its moment comes. */
+  /**
+   * Returns a variant of this fault that takes effect only with the given probability, from 0 to 1.
+   * The decision is made again each time the fault begins.
+   */
   public InjectedFault withProbability(double probability) {
     boolean[] happened = new boolean[1];
     return new InjectedFault(
@@ -280,13 +339,13 @@ public class InjectedFault {
         });
   }
 
-  /** Lets it begin now. */
+  /** Begins this fault in the given swarm now, and records that in the trace. */
   public void begin(SimulatedCluster cluster) {
     cluster.note("fault: " + text);
     begin.accept(cluster);
   }
 
-  /** Lets it end now. */
+  /** Ends this fault in the given swarm now, and records that in the trace. */
   public void end(SimulatedCluster cluster) {
     cluster.note("fault ends: " + text);
     end.accept(cluster);

@@ -5,19 +5,27 @@ import io.swarm4j.store.State;
 import java.util.function.Consumer;
 
 /**
- * Something that must hold in every committed state, or between any two.
+ * A condition that must hold in every committed state of a swarm, or for every commit.
  *
- * <p>An invariant may keep what it learns from commits, so that each swarm needs a set of its own;
- * not thread-safe.
+ * <p>An implementation may remember earlier commits, so each swarm needs its own instance.
+ * Implementations need not be thread-safe.
  */
 public interface Invariant {
 
-  /** What must hold, as a short sentence. */
+  /** Returns the condition as a short sentence, which identifies the invariant in reports. */
   String name();
 
-  /** Looks at what one commit touched; called for every commit, in order. */
+  /**
+   * Checks the objects that a commit has changed. This method is called for every commit, in order.
+   *
+   * @param breach receives a description of each violation
+   */
   void check(Commit commit, Consumer<String> breach);
 
-  /** Looks at a whole state, of a simulated or a live swarm, without knowing its past. */
+  /**
+   * Checks a complete state of a simulated or real swarm, without relying on earlier commits.
+   *
+   * @param breach receives a description of each violation
+   */
   void check(State state, Consumer<String> breach);
 }

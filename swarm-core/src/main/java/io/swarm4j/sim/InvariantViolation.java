@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Something that must always hold does not, in a simulated swarm; says when and from which seed.
+ * Thrown when a simulated swarm violates an invariant. The message contains the invariant, the
+ * virtual time and the seed that reproduces the run.
  */
 public final class InvariantViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
@@ -31,22 +32,22 @@ public final class InvariantViolation extends AssertionError {
     this.timeline = List.copyOf(timeline);
   }
 
-  /** What must hold. */
+  /** Returns the name of the violated invariant. */
   public String invariant() {
     return invariant;
   }
 
-  /** What does not. */
+  /** Returns a description of how the invariant was violated. */
   public String breach() {
     return breach;
   }
 
-  /** Virtual time since the start of the swarm. */
+  /** Returns the virtual time from the start of the swarm until the violation. */
   public Duration at() {
     return at;
   }
 
-  /** The last lines of the trace before it. */
+  /** Returns the last lines of the trace before the violation, oldest first. */
   public List<String> timeline() {
     return timeline;
   }

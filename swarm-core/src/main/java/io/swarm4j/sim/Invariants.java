@@ -8,11 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The invariants of the engine, and how to ask a swarm for them. */
+/**
+ * Provides the engine's invariants, and methods that check them against a real or simulated swarm.
+ */
 public final class Invariants {
   private Invariants() {}
 
-  /** Those of the core, new and without a past. */
+  /**
+   * Returns new instances of the core engine's invariants. Some of them remember earlier commits,
+   * so use each list for one swarm only.
+   */
   public static List<Invariant> ofCore() {
     return List.of(
         new SlotsAreNotShared(),
@@ -33,10 +38,11 @@ public final class Invariants {
   }
 
   /**
-   * Checks every change of a live swarm, for its {@code watch}.
+   * Returns a listener that checks every commit of a running swarm. Pass it to {@code Swarm.watch}.
    *
-   * @param invariants without a past, and of no other swarm
-   * @param breach hears what does not hold, in words
+   * @param invariants new instances that are not used for any other swarm
+   * @param breach receives a description of each violation, and is also notified if the listener
+   *     falls behind and misses commits
    */
   public static ChangeFeed.Listener watcher(List<Invariant> invariants, Consumer<String> breach) {
     return new ChangeFeed.Listener() {
@@ -55,9 +61,9 @@ public final class Invariants {
   }
 
   /**
-   * Checks one state, for example the view of a live swarm.
+   * Checks a single state, such as the current view of a running swarm.
    *
-   * @return what does not hold, in words; empty if all does
+   * @return a description of each violation, or an empty list if all invariants hold
    */
   public static List<String> check(List<Invariant> invariants, State state) {
     List<String> breaches = new ArrayList<>();

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of a job completes each of its slots once: what is complete is not run again, no more run
- * at a time than may, a run is over when all of it is, and leaves nothing running.
+ * Checks that a run of a job completes each of its slots exactly once. A completed slot must not
+ * run again, and the limits on concurrent tasks and runs must hold. A run may count as completed
+ * only when all its slots are, and a finished run must have no active tasks.
  */
 final class JobsAreCounted implements Invariant {
 
@@ -62,7 +63,7 @@ final class JobsAreCounted implements Invariant {
     return service != null && service.spec().mode().isJob();
   }
 
-  /** What is complete is not run again. */
+  /** Checks that a new task does not repeat a slot that its run has already completed. */
   private static void mustBeOpen(State before, Task fresh, Consumer<String> breach) {
     for (Task other : before.tasksIn(fresh.serviceId(), fresh.slot())) {
       if (other.iteration() == fresh.iteration() && other.state() == TaskState.COMPLETE) {
@@ -87,7 +88,7 @@ final class JobsAreCounted implements Invariant {
     for (Task task : state.tasksOf(service.id())) {
       JobRun run = status.run(task.iteration());
       if (run == null) {
-        continue; // of a run that is no longer kept, or of the time before it was a job
+        continue; // The task's run is no longer kept, or the service was not yet a job.
       }
       if (!run.isActive() && task.isDesiredAlive() && !task.state().isTerminal()) {
         breach.accept(
@@ -114,7 +115,10 @@ final class JobsAreCounted implements Invariant {
     }
   }
 
-  /** The most that any of its kept specs asks for, which runs of that time may have taken up. */
+  /**
+   * Returns the highest {@code totalCompletions} among the current and the retained earlier specs
+   * of a job. A run that started under an earlier spec may use that many slots.
+   */
   private static int mostCompletions(Service service) {
     return Stream.concat(
             Stream.of(service.spec()), service.history().stream().map(SpecRevision::spec))
@@ -123,7 +127,10 @@ final class JobsAreCounted implements Invariant {
         .orElse(0);
   }
 
-  /** Compares with the state before: what is there already may exceed a limit that was lowered. */
+  /**
+   * Checks the limits of a job across one commit. A count may exceed its limit if it has not grown,
+   * because the limit may have been lowered.
+   */
   private static void checkStep(
       Commit commit, Service service, JobStatus status, Consumer<String> breach) {
     Service former = commit.before().service(service.id());

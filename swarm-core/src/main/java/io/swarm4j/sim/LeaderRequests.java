@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Hands requests to whichever manager leads, and waits for an election where none does. */
+/**
+ * Submits requests to the current leader of a simulated swarm. If there is no leader, a request
+ * waits up to 30 seconds for an election.
+ */
 final class LeaderRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(250);
@@ -29,12 +32,18 @@ final class LeaderRequests {
     this.loop = loop;
   }
 
-  /** Has users ask the running managers in turn from now on, so that followers forward writes. */
+  /**
+   * Sends subsequent user requests to the running managers in turn, so that followers have to
+   * forward writes to the leader.
+   */
   void useAllManagers() {
     forwarding = true;
   }
 
-  /** Submits a user's request. */
+  /**
+   * Submits a user's request to the leader, or to the next running manager if {@link
+   * #useAllManagers} was called.
+   */
   <T> CompletionStage<T> ofUser(Function<Transaction, T> request) {
     List<Forwarder> managers =
         !forwarding
@@ -49,7 +58,10 @@ final class LeaderRequests {
             .submit(RequestContext.capture(cluster.time()), request);
   }
 
-  /** A manager without power answers nothing, and the caller's connection to it would break. */
+  /**
+   * Fails the result if the manager stops before it responds. A manager without power never
+   * responds, and a real caller would see its connection break.
+   */
   private void failIfLost(Manager asked, CompletableFuture<?> result) {
     Timer look =
         loop.schedule(

@@ -25,13 +25,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Starts and ends what runs on the machines of a simulated swarm. */
+/**
+ * Starts, stops, pauses and kills the manager and the agent on the machines of a simulated swarm.
+ *
+ * <p>The class wires the production manager and agent to the simulated log and network. It stores
+ * them in the {@link SimulatedMachine}, and keeps no state about machines itself. Every start
+ * creates new components and loops, so only the simulated disk, and the tasks if the power stayed
+ * on, survive a restart. All methods run on the simulation's single thread.
+ */
 final class MachinePower {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
   private final SimulatedCluster cluster;
   private final SimulatedConsensus consensus;
   private final SimulatedRoles roles;
-  private final Chance requestNumbers = Chance.seeded(0); // they only have to differ
+  // The numbers only need to be unique, so the seed is fixed.
+  private final Chance requestNumbers = Chance.seeded(0);
 
   MachinePower(SimulatedCluster cluster, SimulatedConsensus consensus, SimulatedRoles roles) {
     this.cluster = cluster;
@@ -147,7 +155,11 @@ final class MachinePower {
     }
   }
 
-  /** Ends the engine's process and, with the power of the machine, all its tasks. */
+  /**
+   * Stops the manager and the agent of a machine abruptly.
+   *
+   * @param withTasks whether the machine also loses power, which destroys its tasks
+   */
   void stop(SimulatedMachine machine, boolean withTasks) {
     stopManager(machine);
     if (machine.agentLoop != null) {
@@ -178,7 +190,10 @@ final class MachinePower {
     }
   }
 
-  /** The same, but the leader sees its connection break. */
+  /**
+   * Powers a machine off after closing its agent's connection, so that the leader notices the
+   * disconnection.
+   */
   void halt(SimulatedMachine machine) {
     if (machine.link != null) {
       machine.link.close();
@@ -186,7 +201,11 @@ final class MachinePower {
     off(machine, false);
   }
 
-  /** Has the agent end its tasks gracefully and say so; then {@code afterwards} runs. */
+  /**
+   * Shuts a machine down gracefully. The agent stops its tasks and reports them, then the machine
+   * is powered off and {@code afterwards} runs. Does nothing if the machine is down or already
+   * shutting down.
+   */
   void shutDown(SimulatedMachine machine, Runnable afterwards) {
     Agent agent = machine.agent;
     if (agent == null || machine.closing) {
@@ -200,7 +219,8 @@ final class MachinePower {
             () -> {
               if (agent.equals(machine.agent)) {
                 off(machine, false);
-                cluster.users().execute(afterwards); // a future would swallow what it throws
+                // Run the action outside the future, which would swallow its exceptions.
+                cluster.users().execute(afterwards);
               }
             },
             cluster.users());
@@ -215,7 +235,7 @@ final class MachinePower {
     }
   }
 
-  /** Freezes a machine's process, as a long garbage collection does. */
+  /** Freezes a machine's process, as a long garbage collection pause does. */
   void pause(SimulatedMachine machine) {
     machine.paused = true;
     cluster.supervision().losesAgent(machine);
@@ -233,10 +253,10 @@ final class MachinePower {
   }
 
   /**
-   * A process with a copy of a machine's disk takes its place, while the original is cut off and
-   * keeps its agent and its tasks.
+   * Replaces a machine with a new process that starts from a copy of its disk. The original is
+   * disconnected, but its agent and its tasks keep running.
    *
-   * @return takes the power from the original
+   * @return an action that powers off the original
    */
   Runnable copy(SimulatedMachine machine) {
     Loop agentLoop = machine.agentLoop;
@@ -259,7 +279,7 @@ final class MachinePower {
     };
   }
 
-  /** Replaces all managers by ones that are restored from a backup. Agents and tasks run on. */
+  /** Restarts all running managers from a backup. Agents and tasks keep running. */
   void restore(View backup) {
     cluster.note("the backup of revision " + backup.revision() + " is restored");
     List<SimulatedMachine> managers =
@@ -276,7 +296,7 @@ final class MachinePower {
 
   void on(SimulatedMachine machine) {
     if (machine.closing) {
-      off(machine, false); // it takes too long
+      off(machine, false); // The graceful shutdown has not finished yet, so cut it short.
     }
     if (!machine.isUp()) {
       cluster.note("machine " + machine.name + " starts");
@@ -286,7 +306,7 @@ final class MachinePower {
       if (roles.isManager(machine)) {
         startManager(machine);
       } else {
-        machine.role = NodeRole.WORKER; // it was taken out meanwhile
+        machine.role = NodeRole.WORKER; // The machine may have lost its vote while it was down.
       }
       startNode(machine);
     }

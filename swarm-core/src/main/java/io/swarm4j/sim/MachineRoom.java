@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of a simulated swarm, by name and by node, managers first. */
+/**
+ * The registry of the machines of a simulated swarm. It finds a machine by name or by node id, and
+ * lists machines in the order in which they were added.
+ */
 final class MachineRoom {
   private final VirtualTime time;
   private final SimulationOptions options;
@@ -22,9 +25,9 @@ final class MachineRoom {
   private int addresses;
 
   /**
-   * An empty one.
+   * Creates an empty registry.
    *
-   * @param starts hears of every task that starts on a machine
+   * @param starts is called with the machine's name whenever a task starts on a machine
    */
   MachineRoom(
       VirtualTime time, SimulationOptions options, BiConsumer<String, SimulatedContainer> starts) {
@@ -46,7 +49,7 @@ final class MachineRoom {
     return machine;
   }
 
-  /** The runtime of a machine on which nothing has run yet. */
+  /** Creates a runtime without tasks for the named machine. */
   SimulatedRuntime newRuntime(String name, Loop hardware) {
     SimulatedRuntime runtime = new SimulatedRuntime(hardware, time.newChance(), options.images());
     runtime.describeAs(
@@ -55,7 +58,7 @@ final class MachineRoom {
     return runtime;
   }
 
-  /** Tells which node a machine is. */
+  /** Assigns a node id to a machine, replacing any previous one. */
   void identify(SimulatedMachine machine, NodeId id) {
     byId.values().remove(machine);
     machine.id = id;
@@ -77,9 +80,9 @@ final class MachineRoom {
   }
 
   /**
-   * A machine by its name.
+   * Returns the machine with the given name.
    *
-   * @throws NotFoundException if there is none of that name
+   * @throws NotFoundException if there is no such machine
    */
   SimulatedMachine named(String name) {
     SimulatedMachine machine = byName.get(name);
@@ -89,17 +92,17 @@ final class MachineRoom {
     return machine;
   }
 
-  /** The machine that a node is; null if it was removed. */
+  /** Returns the machine that has the given node id, or null if it was removed. */
   @Nullable SimulatedMachine of(NodeId node) {
     return byId.get(node);
   }
 
-  /** Those that are nodes of the swarm already. */
+  /** Returns the machines that already have a node id. */
   Collection<SimulatedMachine> members() {
     return List.copyOf(byId.values());
   }
 
-  /** All of them as they are now. */
+  /** Returns a copy of the list of all machines. */
   Collection<SimulatedMachine> all() {
     return List.copyOf(byName.values());
   }

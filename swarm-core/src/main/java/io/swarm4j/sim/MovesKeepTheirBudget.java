@@ -26,14 +26,23 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A task that moves ends only when its successor is ready to take over or needs its address, and
- * when its service may miss one more task than it does, whatever it misses the others for.
+ * Checks that moving a task to another node does not reduce availability more than allowed. The old
+ * task may stop only when its successor is ready to take over or needs the old task's address. The
+ * service must also stay within the number of missing replicas that its move policy allows,
+ * counting replicas that are missing for any reason.
  */
 final class MovesKeepTheirBudget implements Invariant {
-  /** A deadline may have been set by a clock that was this much ahead. */
+  /**
+   * The tolerance for deadlines, which may have been set by a manager whose clock was this far
+   * ahead.
+   */
   private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
 
-  /** When drains and moves are due by the times of commits, which are right in a simulation. */
+  /**
+   * The deadline of each drain, by node id, and of each move, by task id. The deadlines are
+   * computed from commit times, which are exact in a simulation even if the leader's clock is
+   * skewed.
+   */
   private final Map<Id, Instant> deadlines = new HashMap<>();
 
   @Override
@@ -115,7 +124,10 @@ final class MovesKeepTheirBudget implements Invariant {
     }
   }
 
-  /** Whether it had to go in any case. */
+  /**
+   * Returns whether the deadline of the drain or the move has passed, so that the old task had to
+   * stop regardless of the move policy.
+   */
   private boolean isOverdue(Commit commit, Node node, Task successor, Takeover takeover) {
     Drain drain = node.drain();
     return (drain != null && isDue(commit, node.id(), drain.until()))
@@ -143,7 +155,7 @@ final class MovesKeepTheirBudget implements Invariant {
     return Math.max(0, wanted(service) - served.size());
   }
 
-  /** Which tasks have moved can not be told from one state. */
+  /** Does nothing, because a single state does not show which tasks have moved. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Services whose tasks have to move all the time: nodes are drained, get and lose labels, fail and
- * return, and the swarm is rebalanced, while updates and scaling continue.
+ * Generates the steps of the {@code moves} scenario, in which tasks constantly have to move between
+ * nodes. Nodes are drained, relabeled and powered off, and the swarm is rebalanced, while services
+ * are updated and scaled.
  */
 final class MovesStory extends Story {
   private static final List<String> NODES = List.of("m1", "w1", "w2", "w3", "w4", "w5");

@@ -5,24 +5,28 @@ import io.swarm4j.model.Check;
 import java.time.Duration;
 
 /**
- * How a simulated network treats messages.
+ * The latency and the error rates of a simulated network. The latency of each message is drawn at
+ * random between the two bounds.
  *
- * @param leastLatency shortest time that a message takes
- * @param mostLatency longest time that a message takes
- * @param loss probability that a message is lost, 0 to 1
- * @param duplication probability that a message arrives twice, 0 to 1
- * @param reordering probability that a message may be overtaken by later ones, 0 to 1
+ * @param leastLatency the minimum latency of a message
+ * @param mostLatency the maximum latency of a message, which must not be less than the minimum
+ * @param loss the probability that a message is lost, from 0 to 1
+ * @param duplication the probability that a message arrives twice, from 0 to 1
+ * @param reordering the probability that a message may arrive out of order, from 0 to 1
  */
 @RecordBuilder
 public record NetworkConditions(
     Duration leastLatency, Duration mostLatency, double loss, double duplication, double reordering)
     implements NetworkConditionsBuilder.With {
 
-  /** A quiet local network: 0.2 to 1 ms, nothing goes wrong. */
+  /**
+   * A local network with a latency of 0.2 to 1 ms that never loses, duplicates or reorders
+   * messages. This is the default.
+   */
   public static final NetworkConditions LAN =
       new NetworkConditions(Duration.ofNanos(200_000), Duration.ofMillis(1), 0, 0, 0);
 
-  /** A long and busy line: 20 to 200 ms, and all that can go wrong does now and then. */
+  /** A poor network with a latency of 20 to 200 ms, 5% loss, 2% duplication and 5% reordering. */
   public static final NetworkConditions POOR =
       new NetworkConditions(Duration.ofMillis(20), Duration.ofMillis(200), 0.05, 0.02, 0.05);
 
@@ -41,7 +45,7 @@ public record NetworkConditions(
         .orThrow();
   }
 
-  /** A perfect line on which every message takes the same time. */
+  /** Returns conditions with a constant latency and no loss, duplication or reordering. */
   public static NetworkConditions steady(Duration latency) {
     return new NetworkConditions(latency, latency, 0, 0, 0);
   }

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Few services, and all that their owners and the operators of the nodes do to them, each in the
- * middle of any other: releases that fail, scaling, labels, rollbacks, drains, pauses, removal.
+ * Generates the steps of the {@code operations} scenario, which applies many overlapping operations
+ * to a few services. They include failing releases, scaling, label changes, rollbacks, removals,
+ * and drains and pauses of nodes.
  */
 final class OperationsStory extends Story {
   private static final List<String> NODES = List.of("w1", "w2", "w3", "w4", "w5");
@@ -34,7 +35,11 @@ final class OperationsStory extends Story {
     super(plan, chance);
   }
 
-  /** Good releases, bad ones, some that are not there, and one that takes its time to end. */
+  /**
+   * Limits the resources of the nodes and adds the scenario's images. Tasks of "bad" crash, those
+   * of "typo" fail to prepare, those of "once" complete, and those of "slow" take 90 seconds to
+   * stop.
+   */
   static SimulationOptions.Builder images(SimulationOptions.Builder swarm) {
     return swarm
         .nodeResources(Resources.of(4, 4L << 30))
@@ -86,7 +91,7 @@ final class OperationsStory extends Story {
       case 12 -> plan.at(at, "roll " + name + " back", c -> Users.rollback(c, name));
       case 13 -> {
         plan.at(at, "remove " + name, c -> Users.remove(c, name));
-        create(name); // at once
+        create(name); // Recreate the service immediately.
       }
       case 14 -> plan.at(at, InjectedFault.crash(name, 1));
       case 15 -> {

@@ -6,10 +6,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A loop of a machine's process: what is due while the process is paused runs when it resumes. */
+/**
+ * A loop of a simulated machine's process. Work that becomes due while the process is paused is
+ * deferred until it resumes.
+ */
 record PausableLoop(Loop loop, SimulatedMachine machine) implements Loop {
 
-  /** The loop that virtual time knows. */
+  /**
+   * Returns the underlying virtual-time loop of a pausable loop, or the argument itself if it is
+   * not pausable.
+   */
   static Loop unwrap(Loop any) {
     return any instanceof PausableLoop pausable ? pausable.loop : any;
   }

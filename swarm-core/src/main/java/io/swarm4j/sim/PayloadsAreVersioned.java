@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Secrets and configs are there for as long as a service refers to them, a version never changes
- * its content, and a task has those in place that its spec refers to, never an older version than
- * before.
+ * Checks the guarantees of secrets and configs. They must exist for as long as a service refers to
+ * them, and the content of a version must never change. A task may have only the secrets and
+ * configs that its spec refers to, and must never go back to an older version.
  */
 final class PayloadsAreVersioned implements Invariant {
 
@@ -55,7 +55,10 @@ final class PayloadsAreVersioned implements Invariant {
     }
   }
 
-  /** Services that restart their tasks for a new version do so in the same step. */
+  /**
+   * Checks that a commit which creates a version of a secret or config also updates every service
+   * that restarts its tasks on such a change.
+   */
   private static void mustBeFollowed(
       Commit commit, String scope, PayloadVersion news, Consumer<String> breach) {
     for (Service service : commit.after().in(scope).services()) {
@@ -115,7 +118,10 @@ final class PayloadsAreVersioned implements Invariant {
     }
   }
 
-  /** Whether a reference means that version, now or at an earlier time. */
+  /**
+   * Returns whether a reference resolves to the given version now, or could have resolved to it
+   * earlier.
+   */
   static boolean mayMean(State state, PayloadReference reference, PayloadVersion version) {
     if (reference.follows(version)) {
       return true;

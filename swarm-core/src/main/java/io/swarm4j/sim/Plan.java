@@ -7,16 +7,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a simulated swarm, and when, counted from when it is up. Not thread-safe. */
+/**
+ * The timed steps that a {@link Scenario} applies to a simulated swarm. All times are virtual and
+ * are counted from the moment when the swarm is ready. This class is not thread-safe.
+ */
 public final class Plan {
   private final List<Step> steps = new ArrayList<>();
   private @Nullable Plan epilogue;
 
   /**
-   * One thing that happens, as a whole.
+   * One step of a plan. When a failing plan is minimized, a step's beginning and end are kept or
+   * dropped together.
    *
-   * @param at when it happens, or begins
-   * @param until when it ends; null if it does not
+   * @param at when the step begins
+   * @param until when the step ends, or null if it has no end action
    */
   record Step(
       Duration at,
@@ -31,27 +35,34 @@ public final class Plan {
     }
   }
 
-  /** Something happens. */
+  /**
+   * Adds a step that runs an action at the given time.
+   *
+   * @param text the description of the step in reports
+   */
   public Plan at(Duration at, String text, Consumer<SimulatedCluster> action) {
     steps.add(new Step(at, text, action, null, null));
     return this;
   }
 
-  /** A fault begins, and ends with all others. */
+  /**
+   * Adds a step that begins a fault at the given time. The fault lasts until the simulation heals
+   * all faults after the last step.
+   */
   public Plan at(Duration at, InjectedFault fault) {
     return at(at, fault.toString(), fault::begin);
   }
 
-  /** A fault comes and goes. */
+  /** Adds a step that begins a fault at {@code from} and ends it at {@code to}. */
   public Plan during(Duration from, Duration to, InjectedFault fault) {
     steps.add(new Step(from, fault.toString(), fault::begin, to, fault::end));
     return this;
   }
 
   /**
-   * A fault begins, and ends with all others.
+   * Adds a step that begins a fault at the given time.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #at(Duration, InjectedFault)}
    */
   @Deprecated
   public Plan at(Duration at, Fault fault) {
@@ -59,16 +70,19 @@ public final class Plan {
   }
 
   /**
-   * A fault comes and goes.
+   * Adds a step that begins a fault at {@code from} and ends it at {@code to}.
    *
-   * @deprecated use {@link InjectedFault}
+   * @deprecated use {@link #during(Duration, Duration, InjectedFault)}
    */
   @Deprecated
   public Plan during(Duration from, Duration to, Fault fault) {
     return during(from, to, (InjectedFault) fault);
   }
 
-  /** What happens once the swarm has settled after these steps, counted from then. */
+  /**
+   * Returns the plan that runs after this plan has finished and the swarm has settled. Its times
+   * are counted from that moment.
+   */
   Plan epilogue() {
     if (epilogue == null) {
       epilogue = new Plan();
@@ -76,10 +90,11 @@ public final class Plan {
     return epilogue;
   }
 
-  /** The steps, in order of time. */
+  /** Returns the steps, sorted by start time. */
   List<Step> steps() {
     List<Step> sorted = new ArrayList<>(steps);
-    sorted.sort(Comparator.comparing(Step::at)); // stable
+    // The sort is stable, so simultaneous steps keep their order.
+    sorted.sort(Comparator.comparing(Step::at));
     return sorted;
   }
 }

@@ -21,11 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No commit gives a scope more in its slots than its quota, or more than twice its quota in all
- * tasks. A scope that has more, because its quota was lowered or a node has returned, gets nothing
- * but successors of tasks that end, and one replacement at a time.
+ * Checks that no commit lets a scope exceed its quota. The scope's slots may use at most the quota.
+ * All its tasks together, including the extra tasks of updates, may use at most twice the quota.
  *
- * <p>Where a commit also changes the quota, a node or a release, the milder side counts.
+ * <p>A scope can already be over its quota, because the quota was lowered or a node has returned.
+ * It may then get only successors of terminating tasks, and one replacement at a time.
+ *
+ * <p>If a commit also changes the quota, a node or a release, it is accepted if either the old or
+ * the new situation allows it.
  */
 final class QuotasAreKept implements Invariant {
   static final String NAME = "a scope's tasks stay within its quota and the allowance for updates";
@@ -64,13 +67,17 @@ final class QuotasAreKept implements Invariant {
         });
   }
 
-  /** A quota may be lowered below what runs, so one state proves nothing. */
+  /**
+   * Does nothing, because a quota may be lowered below the current usage. A single state therefore
+   * cannot show a violation.
+   */
   @Override
   public void check(State state, Consumer<String> breach) {}
 
   /**
-   * The tasks that wait for a quota although they would fit without any allowance. A task that has
-   * ended in the last commit keeps its share for its successor until the next.
+   * Returns the tasks of a scope that are waiting for quota although they would fit, even without
+   * the extra allowance for updates. Returns an empty list if a task terminated in the last commit,
+   * because that task's share is reserved for its successor until the next commit.
    */
   static List<Task> waitingNeedlessly(State state, String scope) {
     if (state.in(scope).tasks().stream()
@@ -101,16 +108,20 @@ final class QuotasAreKept implements Invariant {
   }
 
   /**
-   * One resource across one commit.
+   * Computes a scope's usage of one resource before and after a commit.
    *
-   * @param judged says which nodes are up, and which tasks use the allowance
+   * @param judged the state that decides which nodes are up and which tasks are extra tasks of an
+   *     update
    */
   private record Count(State before, State after, State judged, Resource resource) {
     Count(Commit commit, boolean asBefore, Resource resource) {
       this(commit.before(), commit.after(), asBefore ? commit.before() : commit.after(), resource);
     }
 
-    /** Empty if there is none. */
+    /**
+     * Returns a description of how the newly placed tasks exceed the quota, or an empty string if
+     * they do not.
+     */
     String problem(String scope, long quota, List<Task> placed) {
       List<Task> all = holders(after, scope);
       List<Task> earlier = holders(before, scope);

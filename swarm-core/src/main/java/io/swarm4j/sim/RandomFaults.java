@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws faults. */
+/** Creates random faults for simulated swarms. */
 public final class RandomFaults {
   private RandomFaults() {}
 
   /**
-   * Any fault of machines, network, disks, clocks or runtimes.
+   * Returns a random fault of a machine, the network, a disk, a clock or a runtime.
    *
    * @deprecated use {@link #draw}
    */
@@ -19,7 +19,12 @@ public final class RandomFaults {
     return new Fault(draw(chance, machines));
   }
 
-  /** Any fault of machines, network, disks, clocks or runtimes. */
+  /**
+   * Returns a random fault of a machine, the network, a disk, a clock or a runtime.
+   *
+   * @param chance the source of randomness
+   * @param machines the names of the machines to choose from, which must not be empty
+   */
   public static InjectedFault draw(Chance chance, List<String> machines) {
     String machine = machines.get(chance.nextInt(machines.size()));
     return switch (chance.nextInt(16)) {
@@ -41,12 +46,18 @@ public final class RandomFaults {
     };
   }
 
-  /** From seconds to an hour, forward or back. */
+  /**
+   * Returns a clock skew that grows with the cube of {@code size}. Sizes from -10 to 9 give up to
+   * about an hour in either direction.
+   */
   private static Duration clockStep(long size) {
     return Duration.ofSeconds(4 * size * size * size);
   }
 
-  /** A disk that is slow, too slow to lead with, or hangs. */
+  /**
+   * Returns a slow disk if {@code perWrite} is under four seconds, and otherwise a hanging disk.
+   * The slowest disks are too slow for a leader to keep its leadership.
+   */
   private static InjectedFault sluggishDisk(String machine, Duration perWrite) {
     return perWrite.toSeconds() < 4
         ? InjectedFault.slowDisk(machine, perWrite)

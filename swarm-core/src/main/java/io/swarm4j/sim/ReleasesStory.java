@@ -20,8 +20,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases wait for their jobs, canaries and promotion, while users promote, abort, scale, drain
- * and release again, and leaders are lost at each stage.
+ * Generates the steps of the {@code releases} scenario, in which releases wait for their jobs,
+ * canaries and promotion. Meanwhile users promote, abort, scale, drain and release again, and
+ * leaders are lost at each stage.
  */
 final class ReleasesStory extends Story {
   private static final List<String> MACHINES =
@@ -132,7 +133,10 @@ final class ReleasesStory extends Story {
     }
   }
 
-  /** A release, and often the loss of the leader just when it has reached one of its stages. */
+  /**
+   * Adds a step that releases a new image. In most cases it also adds leader faults, one of which
+   * strikes when the release reaches a random stage.
+   */
   private void release(String name, String image) {
     update(name, "release " + image, Scenarios.image(image));
     if (chance.withProbability(0.6)) {

@@ -2,7 +2,12 @@ package io.swarm4j.sim;
 
 import java.util.List;
 
-/** What is told of a story that broke an invariant. */
+/**
+ * Formats the report of a run that violated an invariant.
+ *
+ * @param allSteps the number of steps in the original plan
+ * @param story the steps that are needed to reproduce the violation
+ */
 record Report(
     Scenario scenario,
     long seed,

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An update that fails is taken back to a release that was rolled out to its end. */
+/**
+ * Checks that a rollback returns only to the service's first spec or to a release that was rolled
+ * out completely.
+ */
 final class RollbacksLeadToWhatWorked implements Invariant {
   private final Map<ServiceId, Set<Object>> worked = new HashMap<>();
 
@@ -46,12 +49,15 @@ final class RollbacksLeadToWhatWorked implements Invariant {
     if (!isOpen(before)) {
       good.add(release(before.spec()));
     }
-    if (after.hold() != null) { // also one that is promoted, runs, and has tasks left to replace
+    // The stable release of a hold counts as working, even if it was promoted and still has tasks
+    // left to replace.
+    if (after.hold() != null) {
       good.add(release(after.stable().spec()));
     }
     if (before.specVersion() != after.specVersion()
         && after.previousVersion() == 0
-        && !(before.hold() != null && before.hold().stableVersion() == 0) // nothing has run yet
+        // A new service whose first release is held has nothing that worked.
+        && !(before.hold() != null && before.hold().stableVersion() == 0)
         && !good.contains(release(after.spec()))) {
       breach.accept(
           "service "
@@ -75,7 +81,7 @@ final class RollbacksLeadToWhatWorked implements Invariant {
             || status.state() == UpdateStatus.State.PAUSED);
   }
 
-  /** Where a rollback leads can not be told from one state. */
+  /** Does nothing, because a single state does not show where a rollback led. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Where a service has too many slots, none ends that does its work while a broken one stays. */
+/**
+ * Checks that scaling a service down never removes a ready task while a slot with a crashing task
+ * is kept.
+ */
 final class ScalingDownSparesTheHealthy implements Invariant {
 
   @Override
@@ -40,7 +43,11 @@ final class ScalingDownSparesTheHealthy implements Invariant {
     ended.forEach((service, task) -> poll(commit.after(), service, task, breach));
   }
 
-  /** Canaries come and go with their release, and take the place of a limited number of tasks. */
+  /**
+   * Returns whether the task's service had canary slots before the commit. Such a service is exempt
+   * from the check, because canaries come and go with their release and replace a limited number of
+   * tasks.
+   */
   private static boolean isOfHeldRelease(Commit commit, Task task) {
     Service before = commit.before().service(task.serviceId());
     return before != null && !before.canarySlots().isEmpty();
@@ -63,12 +70,18 @@ final class ScalingDownSparesTheHealthy implements Invariant {
     }
   }
 
-  /** Whether the slot itself stays. */
+  /**
+   * Returns whether the slot of a removed task still has a live task, which means that the slot
+   * itself was not removed.
+   */
   private static boolean hasWork(State state, Task ended) {
     return state.tasksIn(ended.serviceId(), ended.slot()).stream().anyMatch(Task::isDesiredAlive);
   }
 
-  /** A task that waits for its turn after one that has failed, alone in its slot. */
+  /**
+   * Returns the slot's live task if it is only waiting to restart after a crash. Returns null if
+   * the slot has any other live task, or if none of its tasks has crashed.
+   */
   private static @Nullable Task broken(State state, ServiceId id, SlotKey slot) {
     Task waiting = null;
     boolean crashed = false;
@@ -85,7 +98,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
     return crashed ? waiting : null;
   }
 
-  /** Which tasks have ended can not be told from one state. */
+  /** Does nothing, because a single state does not show which tasks were removed. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -5,12 +5,14 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A kind of story that a simulated swarm can be put through; a seed makes one story of it.
+ * A family of randomized tests for a simulated swarm. Each seed yields one {@link Plan} of user
+ * requests and faults, which a {@link Simulation} runs.
  *
- * @param name short name, for the command line
- * @param description what it is about, in one sentence
- * @param swarm which swarm it plays in
- * @param author draws what happens
+ * @param name a short name that selects the scenario on the command line
+ * @param description one sentence that describes the scenario
+ * @param swarm adjusts the options of the swarm, which by default has three managers and five
+ *     workers
+ * @param author adds the steps to a plan, using the given source of randomness
  */
 public record Scenario(
     String name,
@@ -18,7 +20,7 @@ public record Scenario(
     UnaryOperator<SimulationOptions.Builder> swarm,
     BiConsumer<Plan, Chance> author) {
 
-  /** The story that follows from a seed. */
+  /** Generates the plan for a seed. */
   Plan plan(long seed) {
     Plan plan = new Plan();
     author.accept(plan, Chance.seeded(seed ^ 0x5ce4a410L));

@@ -27,7 +27,15 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The stories that the engine is put through. */
+/**
+ * The built-in scenarios that test the engine. Pass one to a {@link Simulation}, or run it with
+ * {@code examples/run simulate}.
+ *
+ * <p>The class has no state, and its methods may be called from any thread. Most scenarios
+ * concentrate on one area, such as volumes or releases, while {@link #anything()} mixes general
+ * operations and faults. Scenarios that name machines assume the default swarm of three managers
+ * and five workers.
+ */
 public final class Scenarios {
   private static final List<String> MACHINES =
       List.of("m1", "m2", "m3", "w1", "w2", "w3", "w4", "w5");
@@ -36,7 +44,10 @@ public final class Scenarios {
 
   private Scenarios() {}
 
-  /** All of them. Each ends with calls of clients, whose history must be linearizable. */
+  /**
+   * Returns all built-in scenarios. Each of them includes client calls whose history must be
+   * linearizable.
+   */
   public static List<Scenario> all() {
     Stream<Scenario> stories =
         Stream.of(
@@ -66,7 +77,10 @@ public final class Scenarios {
         .toList();
   }
 
-  /** The same story with users who ask all managers in turn, so that followers forward writes. */
+  /**
+   * Returns a variant of a scenario in which users send their requests to all managers in turn, so
+   * that followers have to forward writes.
+   */
   private static Scenario forwarded(Scenario story) {
     return new Scenario(
         "forwarded-" + story.name(),
@@ -128,7 +142,7 @@ public final class Scenarios {
     return SimulatedImage.builder().ignoresStop(true).build();
   }
 
-  /** A rolling update while workers come and go. */
+  /** Returns a scenario in which workers lose power and return during rolling updates. */
   public static Scenario updateUnderNodeLoss() {
     return new Scenario(
         "update-node-loss",
@@ -152,7 +166,7 @@ public final class Scenarios {
         });
   }
 
-  /** The leader is lost again and again during an update. */
+  /** Returns a scenario in which the leader is lost repeatedly during a rolling update. */
   public static Scenario leaderLossDuringUpdate() {
     return new Scenario(
         "update-leader-loss",
@@ -181,7 +195,7 @@ public final class Scenarios {
         });
   }
 
-  /** Nodes are drained while the network is parted. */
+  /** Returns a scenario in which workers are drained while the network is partitioned. */
   public static Scenario drainDuringPartition() {
     return new Scenario(
         "drain-partition",
@@ -213,7 +227,10 @@ public final class Scenarios {
         c -> Users.node(c, machine, spec -> spec.withAvailability(wanted)));
   }
 
-  /** One worker comes and goes all the time. */
+  /**
+   * Returns a scenario in which one worker repeatedly loses power, is killed or is disconnected,
+   * and then returns.
+   */
   public static Scenario flappingNode() {
     return new Scenario(
         "flapping-node",
@@ -244,7 +261,10 @@ public final class Scenarios {
         });
   }
 
-  /** Most workers are lost at once, and what is left can not take it all. */
+  /**
+   * Returns a scenario in which most workers are lost at once, and the remaining nodes lack the
+   * capacity for all tasks.
+   */
   public static Scenario rescheduleStorm() {
     return new Scenario(
         "reschedule-storm",
@@ -272,7 +292,10 @@ public final class Scenarios {
         });
   }
 
-  /** More tasks want addresses and ports than there are. */
+  /**
+   * Returns a scenario in which services with published ports need more addresses than their
+   * network has.
+   */
   public static Scenario addressExhaustion() {
     return new Scenario(
         "address-exhaustion",
@@ -308,7 +331,10 @@ public final class Scenarios {
         tx -> tx.put(Network.create(cluster.ids().network(), NetworkSpec.overlay("small"))));
   }
 
-  /** Managers become workers, and workers managers, while some of them are lost. */
+  /**
+   * Returns a scenario in which workers are promoted and managers are demoted while machines and
+   * the network fail.
+   */
   public static Scenario roleChanges() {
     return new Scenario(
         "role-changes",
@@ -321,7 +347,7 @@ public final class Scenarios {
             String machine = MACHINES.get(chance.nextInt(MACHINES.size()));
             NodeRole role = NodeRole.values()[chance.nextInt(2)];
             plan.at(at, "make " + machine + " a " + role, c -> Users.role(c, machine, role));
-            if (chance.withProbability(0.3)) { // and think better of it
+            if (chance.withProbability(0.3)) { // The operator reverts the change a moment later.
               Duration then = at.plusMillis(chance.nextInt(300));
               NodeRole other = role == NodeRole.MANAGER ? NodeRole.WORKER : NodeRole.MANAGER;
               plan.at(then, "make " + machine + " a " + other, c -> Users.role(c, machine, other));
@@ -343,7 +369,7 @@ public final class Scenarios {
         });
   }
 
-  /** Everything happens that may. */
+  /** Returns a scenario that mixes random operations on services and nodes with random faults. */
   public static Scenario anything() {
     return new Scenario(
         "anything",
@@ -358,7 +384,10 @@ public final class Scenarios {
         });
   }
 
-  /** Jobs, secrets and configs beside services, while anything happens. */
+  /**
+   * Returns a scenario that adds jobs, secrets and configs to the random operations and faults of
+   * {@link #anything()}.
+   */
   public static Scenario workloads() {
     return new Scenario(
         "workloads",
@@ -367,7 +396,10 @@ public final class Scenarios {
         (plan, chance) -> new WorkloadStory(plan, chance, UnaryOperator.identity()).write());
   }
 
-  /** The same where there is not room for all. */
+  /**
+   * Returns a variant of {@link #workloads()} in which services and jobs compete for too few CPUs
+   * and host ports.
+   */
   public static Scenario contention() {
     return new Scenario(
         "contention",
@@ -376,7 +408,10 @@ public final class Scenarios {
         (plan, chance) -> new ContentionStory(plan, chance).write());
   }
 
-  /** All that is done to services and nodes, each in the middle of any other. */
+  /**
+   * Returns a scenario in which releases, scaling, rollbacks, drains and removals overlap on a few
+   * services.
+   */
   public static Scenario operations() {
     return new Scenario(
         "operations",
@@ -385,7 +420,10 @@ public final class Scenarios {
         (plan, chance) -> new OperationsStory(plan, chance).write());
   }
 
-  /** Releases that are held. */
+  /**
+   * Returns a scenario in which releases wait for jobs, canaries and promotion while leaders and
+   * nodes are lost.
+   */
   static Scenario releases() {
     return new Scenario(
         "releases",
@@ -394,7 +432,7 @@ public final class Scenarios {
         (plan, chance) -> new ReleasesStory(plan, chance).write());
   }
 
-  /** Tenants that ask for more than their quotas. */
+  /** Returns a scenario in which tenants request more than their quotas allow. */
   static Scenario tenants() {
     return new Scenario(
         "tenants",
@@ -403,7 +441,7 @@ public final class Scenarios {
         (plan, chance) -> new TenantsStory(plan, chance).write());
   }
 
-  /** Services that keep data on their nodes. */
+  /** Returns a scenario in which services with node-local volumes are scaled, removed and moved. */
   public static Scenario volumes() {
     return new Scenario(
         "volumes",
@@ -412,7 +450,10 @@ public final class Scenarios {
         (plan, chance) -> new VolumesStory(plan, chance).write());
   }
 
-  /** Tasks that move for all the reasons that there are. */
+  /**
+   * Returns a scenario in which tasks move between nodes because of drains, label changes,
+   * rebalancing and lost nodes.
+   */
   public static Scenario moves() {
     return new Scenario(
         "moves",
@@ -421,7 +462,10 @@ public final class Scenarios {
         (plan, chance) -> new MovesStory(plan, chance).write());
   }
 
-  /** What makes a service look done before it is. */
+  /**
+   * Returns a scenario with slow starts, crash loops and halted workers, which can make a service
+   * appear converged too early.
+   */
   public static Scenario convergence() {
     return new Scenario(
         "convergence",

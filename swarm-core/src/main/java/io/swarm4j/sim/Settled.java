@@ -14,11 +14,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Tells whether a simulated swarm has become what its specs say. */
+/**
+ * Checks whether a simulated swarm has settled, that is, whether its nodes and tasks match their
+ * specs.
+ */
 final class Settled {
   private Settled() {}
 
-  /** What is still on its way; empty if nothing is. */
+  /** Returns the reasons why the swarm has not settled, or an empty list if it has. */
   static List<String> problems(SimulatedCluster cluster) {
     List<String> problems = new ArrayList<>();
     SimulatedMembers members = cluster.membersIfAny();
@@ -58,7 +61,10 @@ final class Settled {
     return problems;
   }
 
-  /** What runs is what the state says, and nothing is left of what the state has forgotten. */
+  /**
+   * Adds a problem for each machine whose running tasks differ from the committed state, or that
+   * still has tasks which the state no longer lists.
+   */
   private static void ofRuntimes(SimulatedCluster cluster, View view, List<String> problems) {
     for (String machine : cluster.machines()) {
       Set<TaskId> known = new HashSet<>();
@@ -82,7 +88,10 @@ final class Settled {
     }
   }
 
-  /** Whether that proceeds as it should is a question to its service. */
+  /**
+   * Returns whether the rebalancing is waiting for a roll-out. That wait is not reported as a
+   * problem, because {@link SettledService} checks the roll-out itself.
+   */
   private static boolean waitsForARollout(Rebalancing rebalancing) {
     return rebalancing.message().startsWith("waits for the roll-out");
   }

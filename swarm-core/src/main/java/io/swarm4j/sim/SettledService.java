@@ -33,16 +33,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a service has become what its spec says.
+ * Checks whether a service has settled, that is, whether its tasks match its spec as far as the
+ * nodes allow.
  *
- * <p>While its roll-out is paused, its user is to decide: old tasks stay, and a slot that the
- * roll-out had begun with keeps its old task beside a new one that does not run.
+ * <p>A paused roll-out counts as settled, because the user must decide how to continue. Its old
+ * tasks may remain, and a slot whose replacement had begun may keep its old task next to a new one
+ * that is not running.
  *
  * @param now the current time
- * @param problem hears, in words, what is still on its way
+ * @param problem receives a description of each reason why the service has not settled
  */
 record SettledService(State state, Service service, Instant now, Consumer<String> problem) {
-  /** Time that a run of a scheduled job has, which may always have one in progress. */
+  /**
+   * How long a run of a scheduled job may be active before it is reported. A scheduled job can have
+   * a run in progress at any time.
+   */
   private static final Duration TIME_OF_RUN = Duration.ofMinutes(10);
 
   void poll() {
@@ -109,7 +114,11 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
   }
 
-  /** Whether a roll-out rightly says that there is no place for those that come next. */
+  /**
+   * Returns whether the roll-out reports that it is waiting and has good reason to. That is the
+   * case if no node can take the successor of any outdated task, or if a live task is blocked
+   * indefinitely.
+   */
   private boolean waitsForRoom(@Nullable UpdateStatus status) {
     return status != null
         && status.message().contains("waits: ")
@@ -117,7 +126,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
             || tasks().stream().filter(Task::isDesiredAlive).anyMatch(this::waitsForGood));
   }
 
-  /** Whether a task waits for a service that does not come, and so holds up a roll-out. */
+  /**
+   * Returns whether a task is waiting for a dependency that is not satisfied, and therefore blocks
+   * the roll-out.
+   */
   private boolean waitsForAService() {
     return tasks().stream()
         .filter(Task::isDesiredAlive)
@@ -128,7 +140,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
                     : sparesItsPredecessor(task));
   }
 
-  /** Whether a task is prepared, and lets the one before it run on for lack of another service. */
+  /**
+   * Returns whether a prepared task leaves its predecessor running because a service that it
+   * depends on is not available.
+   */
   private boolean sparesItsPredecessor(Task task) {
     return task.state() == TaskState.READY
         && !Takeovers.predecessors(state, task).isEmpty()
@@ -162,7 +177,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
           report("has task " + task.id() + ", which is " + task.status());
         }
       } else if (isUpToDate(task)) {
-        if (service.hold() == null || service.isCanary(task)) { // the others wait for its end
+        // While a release is held, the tasks outside the canary slots keep their versions.
+        if (service.hold() == null || service.isCanary(task)) {
           checkPayloads(task);
         }
       } else if (!isPaused()
@@ -174,11 +190,15 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
   }
 
-  /** Whether it takes its turn after others of its release that ended by themselves. */
+  /**
+   * Returns whether a task is waiting to restart after tasks of the same spec version have exited
+   * in its slot.
+   */
   private boolean isCrashing(Task task) {
     Reason reason = task.status().reason();
     boolean waits =
-        endedByItself(task) // before its turn, as with an image that is not there
+        // The task failed before it was allowed to start, as happens with a missing image.
+        endedByItself(task)
             ? task.desiredState() == TaskState.READY
             : reason instanceof Reason.CrashLoop || reason instanceof Reason.RestartDelay;
     return waits
@@ -194,7 +214,11 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return task.state() == TaskState.RUNNING;
   }
 
-  /** A task has the latest versions of its time, and those that it asks for while it runs. */
+  /**
+   * Checks that a task has the latest version of each of its secrets and configs. An older version
+   * is acceptable only if the task was created before the latest one and its reference ignores
+   * changes.
+   */
   private void checkPayloads(Task task) {
     ContainerStatus container = task.status().container();
     for (PayloadReference reference : state.specOf(task).task().container().payloads()) {
@@ -222,7 +246,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       }
     }
     if (hold != null && hold.stableVersion() == 0 && filled.isEmpty()) {
-      return; // its first tasks wait for a job
+      return; // The service is new, and its first tasks wait for a job.
     }
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       if (filled.size() != replicated.replicas()) {
@@ -241,7 +265,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
   }
 
-  /** Whether a slot has a task that shall live, or one after which the policy wants no other. */
+  /**
+   * Returns whether a slot has a live task, or whether its last task exited and the restart policy
+   * may decline to replace it.
+   */
   private boolean isFilled(SlotKey slot) {
     List<Task> tasks = state.tasksIn(service.id(), slot);
     if (tasks.stream().anyMatch(Task::isDesiredAlive)) {
@@ -255,14 +282,18 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     Task last = Takeovers.last(tasks);
     return last.desiredState() == TaskState.SHUTDOWN
         && endedByItself(last)
-        && isUpToDate(last); // what ended under another release tells nothing of this one
+        // A task that exited under another release says nothing about the current one.
+        && isUpToDate(last);
   }
 
   private static boolean endedByItself(Task task) {
     return task.state() == TaskState.COMPLETE || TaskEnds.isOwnFailure(task);
   }
 
-  /** Whether a task waits for what does not come by itself, and rightly says so. */
+  /**
+   * Returns whether a task is legitimately blocked by something that will not resolve without a
+   * user. It may lack a suitable node, a dependency, an address or quota.
+   */
   private boolean waitsForGood(Task task) {
     Reason reason = task.status().reason();
     if (reason instanceof Reason.NoSuitableNode) {

@@ -5,11 +5,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves out what a failure does not need: halves, quarters, and so on down to single steps, until
- * nothing more can be left out (delta debugging).
+ * Minimizes a failing list of steps by delta debugging. It tries to drop halves, then quarters, and
+ * so on down to single steps, for as long as the failure persists.
  */
 final class Shrinker {
-  /** Trials after which the best so far will do. */
+  /** The number of trials after which the smallest failing set so far is accepted. */
   private static final int MAX_TRIALS = 300;
 
   private final Predicate<BitSet> fails;
@@ -20,11 +20,11 @@ final class Shrinker {
   }
 
   /**
-   * A set of steps that still fails, and of which no single step can be left out unless trials ran
-   * out.
+   * Returns the indexes of a subset of steps that still fails. No single step can be dropped from
+   * the subset, unless the limit of trials was reached first.
    *
-   * @param steps how many there are; all together fail
-   * @param fails whether just those steps fail
+   * @param steps the number of steps, which must fail when all are run
+   * @param fails runs the steps with the given indexes and returns whether they fail
    */
   static BitSet shrink(int steps, Predicate<BitSet> fails) {
     BitSet all = new BitSet();

@@ -17,14 +17,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The balancers of all machines, each of which follows the leader's state a little late.
+ * Models the load balancers of all machines in a simulated swarm. The class keeps the state that
+ * each balancer has received, which follows the leader's state after a network delay. It runs on
+ * the simulation's single thread.
  *
- * <p>A balancer that the leader can not reach continues with what it knew until its lease runs out,
- * then it serves no client. A task may be stopped once every balancer has withdrawn it, or has lost
- * its lease.
+ * <p>A balancer that is disconnected from the leader keeps using its last state until its lease
+ * expires, and then serves no clients. A task may be stopped once every balancer has withdrawn it
+ * or has lost its lease. The model carries no traffic, so it can check the order of withdrawals and
+ * stops but not the real data plane.
  */
 final class SimulatedBalancers {
-  /** Time after which a balancer that is out of touch with the leader must stop to serve. */
+  /** How long a balancer keeps serving after it has lost contact with the leader. */
   static final Duration LEASE = Duration.ofSeconds(15);
 
   private final SimulatedNetwork network;
@@ -64,18 +67,22 @@ final class SimulatedBalancers {
     }
   }
 
-  /** A machine's balancer starts with nothing. */
+  /** Resets a machine's balancer to an empty state, as after a restart. */
   void restarted(String machine) {
     remove(machine);
     add(machine);
     review();
   }
 
-  /** The leader, as far as it knows itself, has committed something. */
+  /**
+   * Schedules the delivery of a newly committed state to the balancers.
+   *
+   * @param leader the manager that committed the state and believes that it is the leader
+   */
   void committed(String leader, View view) {
     if (!leader.equals(source)) {
       if (view.revision() < newest.revision()) {
-        return; // one that does not know yet that it was replaced
+        return; // This manager does not know yet that it was replaced.
       }
       source = leader;
       review();
@@ -104,7 +111,10 @@ final class SimulatedBalancers {
     settle();
   }
 
-  /** Looks who is in touch with the leader. */
+  /**
+   * Updates which balancers can reach the leader, and starts or cancels their lease timers
+   * accordingly.
+   */
   void review() {
     String from = source;
     if (from == null) {
@@ -116,7 +126,8 @@ final class SimulatedBalancers {
           if (inTouch && !balancer.inTouch) {
             balancer.expiry.cancel();
             balancer.expired = false;
-            balancer.seen = View.EMPTY; // serves again once it has heard the current state
+            // The balancer serves again once it has received the current state.
+            balancer.seen = View.EMPTY;
           } else if (!inTouch && balancer.inTouch) {
             balancer.expiry = loop.schedule(LEASE, () -> expire(balancer));
           }
@@ -155,7 +166,10 @@ final class SimulatedBalancers {
     return true;
   }
 
-  /** The gate of every manager's dispatcher. */
+  /**
+   * Returns the gate with which the dispatchers delay stopping a task until all balancers have
+   * withdrawn it.
+   */
   EndpointGate gate() {
     return (task, revision) -> {
       if (isWithdrawn(revision)) {
@@ -167,7 +181,7 @@ final class SimulatedBalancers {
     };
   }
 
-  /** The machines whose balancer gives a task new connections. */
+  /** Returns the machines whose balancer still sends new connections to a task. */
   List<String> serving(TaskId task) {
     List<String> serving = new ArrayList<>();
     balancers.forEach(

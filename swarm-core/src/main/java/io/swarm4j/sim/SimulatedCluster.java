@@ -36,12 +36,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole swarm on virtual time: managers with a replicated log, nodes with simulated runtimes, and
- * the network between them, all of which fail on request.
+ * A complete swarm that runs on virtual time, with methods that inject faults. Most tests use it
+ * through {@code SimulatedSwarm}.
  *
- * <p>The engine in it is the real one. All follows from the seed: the same calls give the same
- * {@link #trace()} byte for byte. What must always hold is checked after each step; a breach ends
- * the run with an {@link InvariantViolation}. Not thread-safe: one thread owns it.
+ * <p>The managers and agents are the production code. The replicated log, the network, the load
+ * balancers and the tasks are models that this object owns. The models make runs fast and
+ * repeatable, but a simulation does not exercise Raft, gRPC or a real runtime.
+ *
+ * <p>The seed determines all random choices, so the same calls produce the same {@link #trace()}
+ * byte for byte. Invariants are checked as time passes, and a violation throws an {@link
+ * InvariantViolation} from the call that advances time.
+ *
+ * <p>This class is not thread-safe. The whole swarm runs on the calling thread, and only during
+ * calls that advance time, such as {@link #pass} and {@link #join}.
  */
 public final class SimulatedCluster implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
@@ -85,14 +92,19 @@ public final class SimulatedCluster implements AutoCloseable {
     time.afterEachStep(supervision::afterStep);
   }
 
-  /** Starts a swarm; returns when it has a leader and all nodes are ready. */
+  /**
+   * Starts a swarm, and advances virtual time until it has a leader and all its nodes are ready.
+   *
+   * @throws UnavailableException if a stage of the start takes more than two minutes of virtual
+   *     time
+   */
   public static SimulatedCluster start(SimulationOptions options) {
     SimulatedCluster cluster = create(options);
     cluster.open();
     return cluster;
   }
 
-  /** A swarm that is not started yet. */
+  /** Creates a swarm without starting it. */
   static SimulatedCluster create(SimulationOptions options) {
     return new SimulatedCluster(options);
   }
@@ -114,7 +126,7 @@ public final class SimulatedCluster implements AutoCloseable {
     await(this::allReady, START_LIMIT, "all nodes to become ready");
   }
 
-  /** Has {@code listener} called each time that a manager begins to lead. */
+  /** Registers a listener that is called each time a manager becomes the leader. */
   public void onLeader(Runnable listener) {
     leaderListeners.add(listener);
   }
@@ -165,42 +177,42 @@ public final class SimulatedCluster implements AutoCloseable {
             });
   }
 
-  // What users and nodes see.
-
-  /** The time on which it runs. */
+  /** Returns the virtual time on which the swarm runs. */
   public VirtualTime time() {
     return time;
   }
 
+  /** Returns the simulated network, on which a test can change conditions and cut connections. */
   public SimulatedNetwork network() {
     return network;
   }
 
+  /** Returns the trace of the events that have happened in the swarm. */
   public Trace trace() {
     return trace;
   }
 
-  /** What it was started with. */
+  /** Returns the options with which the swarm was started. */
   public SimulationOptions options() {
     return options;
   }
 
-  /** Faults that come by themselves. */
+  /** Returns the script that schedules faults in this swarm. */
   public FaultScript faults() {
     return faults;
   }
 
-  /** New ids. */
+  /** Returns the swarm's id generator, whose ids are determined by the seed. */
   public Ids ids() {
     return ids;
   }
 
-  /** Names of all machines, managers first. */
+  /** Returns the names of all machines. The initial managers come first. */
   public List<String> machines() {
     return machines.all().stream().map(machine -> machine.name).toList();
   }
 
-  /** Names of the machines that have power. */
+  /** Returns the names of the machines whose node process is running. */
   public List<String> running() {
     return machines.all().stream()
         .filter(SimulatedMachine::isUp)
@@ -208,25 +220,28 @@ public final class SimulatedCluster implements AutoCloseable {
         .toList();
   }
 
-  /** The manager that leads; null if none does, or none can know. */
+  /**
+   * Returns the manager that is the leader, or null if there is no leader or the elected manager
+   * has not yet taken over.
+   */
   public @Nullable Manager leader() {
     String name = consensus.leader();
     Manager manager = name == null ? null : machine(name).manager;
     return manager != null && manager.isLeading() ? manager : null;
   }
 
-  /** Name of the machine whose manager leads; null if none does. */
+  /** Returns the name of the leader's machine, or null if there is no leader. */
   public @Nullable String leaderName() {
     return leader() == null ? null : consensus.leader();
   }
 
-  /** The components of the manager that leads; empty if none does. */
+  /** Returns the reconcilers of the leader, or an empty list if there is no leader. */
   List<? extends Reconciler> leaderComponents() {
     String name = leaderName();
     return name == null ? List.of() : machine(name).components;
   }
 
-  /** The newest revision that each manager knows that runs, by machine. */
+  /** Returns the latest revision of each running manager, by machine name. */
   Map<String, Long> revisions() {
     Map<String, Long> revisions = new LinkedHashMap<>();
     for (SimulatedMachine machine : machines.all()) {
@@ -237,7 +252,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return revisions;
   }
 
-  /** The newest committed state. */
+  /**
+   * Returns the leader's committed state. Without a leader, returns the newest state of any running
+   * manager, or an empty view if none is running.
+   */
   public View view() {
     Manager leader = leader();
     if (leader != null) {
@@ -251,7 +269,11 @@ public final class SimulatedCluster implements AutoCloseable {
     return newest;
   }
 
-  /** Any manager, the leader if there is one. */
+  /**
+   * Returns the leader if there is one, and otherwise any running manager.
+   *
+   * @throws UnavailableException if no manager is running
+   */
   public Manager anyManager() {
     Manager leader = leader();
     if (leader != null) {
@@ -265,7 +287,8 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * The runtime of a machine.
+   * Returns the runtime that runs the tasks of a machine. A machine gets a new runtime when it
+   * restarts after a power loss.
    *
    * @throws NotFoundException if there is no such machine
    */
@@ -273,13 +296,18 @@ public final class SimulatedCluster implements AutoCloseable {
     return machine(machine).runtime;
   }
 
-  /** Whether a machine takes part in the managers' decisions, up or down. */
+  /**
+   * Returns whether a machine is a voting member of the managers' log, regardless of whether it is
+   * running.
+   *
+   * @throws NotFoundException if there is no such machine
+   */
   public boolean isManager(String machine) {
     return consensus.isVoter(machine(machine).name);
   }
 
   /**
-   * The identity of a machine as a node.
+   * Returns the node id of a machine.
    *
    * @throws NotFoundException if there is no such machine
    */
@@ -287,7 +315,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return machine(machine).id;
   }
 
-  /** The machine that a node is; null if it was removed. */
+  /**
+   * Returns the name of the machine that has the given node id, or null if there is no such
+   * machine.
+   */
   public @Nullable String machineOf(NodeId node) {
     SimulatedMachine machine = machines.of(node);
     return machine == null ? null : machine.name;
@@ -297,7 +328,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return machines.named(name);
   }
 
-  /** The leader as a machine learns of it: from any manager that it can reach. */
+  /**
+   * Returns the leader's machine if it is running and reachable from the given machine, and
+   * otherwise null.
+   */
   @Nullable SimulatedMachine leaderFor(SimulatedMachine machine) {
     String name = consensus.leader();
     SimulatedMachine leader = name == null ? null : machine(name);
@@ -307,10 +341,11 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Hands a request to the leader, after an election if there is none.
+   * Submits a request to the leader. If there is no leader, the request waits for an election. Use
+   * {@link #join} to wait for the result.
    *
-   * @return fails with {@link UnavailableException} if none leads for half a minute, or if
-   *     leadership is lost before the request is committed
+   * @return the request's result, which fails with {@link UnavailableException} if there is no
+   *     leader within 30 seconds or if leadership is lost before the request is committed
    */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return requests.submit(request);
@@ -320,7 +355,12 @@ public final class SimulatedCluster implements AutoCloseable {
     return requests;
   }
 
-  /** Lets time pass until a stage is complete; its value. */
+  /**
+   * Advances virtual time until a stage completes, and returns its value.
+   *
+   * @throws UnavailableException if the stage does not complete within two minutes of virtual time
+   * @throws java.util.concurrent.CompletionException if the stage fails
+   */
   public <T> T join(CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
     time.runUntil(future::isDone, START_LIMIT);
@@ -330,7 +370,11 @@ public final class SimulatedCluster implements AutoCloseable {
     return future.join();
   }
 
-  /** Lets time pass until a condition holds; whether it came to hold in time. */
+  /**
+   * Advances virtual time until a condition holds, but by no more than {@code limit}.
+   *
+   * @return whether the condition became true in time
+   */
   @CheckReturnValue
   public boolean await(BooleanSupplier condition, Duration limit) {
     return time.runUntil(condition, limit);
@@ -342,22 +386,29 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /** Lets a span of time pass. */
+  /** Advances virtual time by the given duration, and runs everything that becomes due. */
   public void pass(Duration span) {
     time.advance(span);
   }
 
-  /** Checks everything now, not only what changed. */
+  /**
+   * Checks all invariants against the complete current state. The automatic checks cover only the
+   * objects that each commit changes.
+   *
+   * @throws InvariantViolation if an invariant does not hold
+   */
   public void check() {
     supervision.checkAll();
   }
 
-  // What fails.
+  // The following methods add and remove machines and inject faults.
 
   /**
-   * Adds a worker.
+   * Adds a worker with the given node labels. Its agent starts and connects to a manager once the
+   * node is stored.
    *
-   * @return its identity, once it is stored; the node then looks for a manager
+   * @return the id of the new node, available once the node is stored
+   * @throws IllegalArgumentException if a machine with this name already exists
    */
   public CompletionStage<NodeId> addWorker(String name, Map<String, String> labels) {
     SimulatedMachine machine = machines.add(name, NodeRole.WORKER);
@@ -374,7 +425,13 @@ public final class SimulatedCluster implements AutoCloseable {
             });
   }
 
-  /** Takes a worker out of the swarm for good, as {@code node rm --force} does. */
+  /**
+   * Removes a worker from the swarm permanently, like {@code docker node rm --force}. The machine
+   * is discarded once the removal is committed.
+   *
+   * @throws IllegalArgumentException if the machine is a manager
+   * @throws NotFoundException if there is no such machine
+   */
   public void removeWorker(String name) {
     SimulatedMachine machine = machine(name);
     if (isManager(name)) {
@@ -398,7 +455,10 @@ public final class SimulatedCluster implements AutoCloseable {
             });
   }
 
-  /** Takes a machine away that is no longer part of the swarm. */
+  /**
+   * Powers off and discards a machine whose node was removed from the swarm. Does nothing if there
+   * is no such machine.
+   */
   public void forget(String name) {
     if (machines.has(name)) {
       SimulatedMachine machine = machine(name);
@@ -409,25 +469,40 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Takes the power from a machine. All its tasks are gone; no manager is told.
+   * Powers a machine off. All its tasks are lost, and the managers are not notified.
    *
-   * @param losesState whether a manager's disk is lost, too
+   * @param losesState whether a manager also loses its disk
+   * @throws NotFoundException if there is no such machine
    */
   public void powerOff(String name, boolean losesState) {
     power.off(machine(name), losesState);
   }
 
-  /** Takes the power from a machine whose connection the leader sees break. */
+  /**
+   * Powers a machine off and closes its connection, so that the leader notices the disconnection
+   * without waiting for a timeout.
+   *
+   * @throws NotFoundException if there is no such machine
+   */
   public void halt(String name) {
     power.halt(machine(name));
   }
 
-  /** Kills the engine's process on a machine. Its tasks run on. */
+  /**
+   * Kills the node's process on a machine. The machine's tasks keep running.
+   *
+   * @throws NotFoundException if there is no such machine
+   */
   public void kill(String name) {
     power.kill(machine(name));
   }
 
-  /** Starts a machine whose engine does not run. */
+  /**
+   * Starts a machine that was powered off or killed, and resumes one that was paused. Does nothing
+   * if the machine is running normally.
+   *
+   * @throws NotFoundException if there is no such machine
+   */
   public void powerOn(String name) {
     if (members != null) {
       members.start(name);
@@ -437,13 +512,19 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /** Has the leader lose its leadership; it continues as a follower. */
+  /** Makes the leader step down and continue as a follower. Has no effect if there is no leader. */
   public void deposeLeader() {
     note("leadership is lost");
     consensus.depose();
   }
 
-  /** Lets a manager's disk take so long for each write, and take none at all if it is full. */
+  /**
+   * Sets the behavior of a manager's disk. Has no effect on a worker.
+   *
+   * @param delay the time that each write takes, which is zero by default
+   * @param full whether the disk rejects all writes
+   * @throws NotFoundException if there is no such machine
+   */
   public void disk(String name, Duration delay, boolean full) {
     if (isManager(name)) {
       note("disk of " + name + ": " + delay + (full ? ", full" : ""));
@@ -451,12 +532,17 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /** Makes a manager's disk complete no write, until the next call of {@link #disk}. */
+  /** Makes a manager's disk complete no writes until the next call of {@link #disk}. */
   void hangDisk(String name) {
     consensus.hangDisk(name);
   }
 
-  /** Sets the clock of a machine wrong. */
+  /**
+   * Shifts a machine's wall clock relative to the true virtual time. A skew of zero corrects the
+   * clock.
+   *
+   * @throws NotFoundException if there is no such machine
+   */
   public void skewClock(String name, Duration skew) {
     SimulatedMachine machine = machine(name);
     note("clock of " + name + " is off by " + skew);
@@ -469,12 +555,15 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /** Has the application of a task end by itself. */
+  /** Makes a task exit with the given code. Does nothing if the task is not running. */
   public void crashTask(TaskId task, int exitCode) {
     onRuntimeOf(task, runtime -> runtime.crash(task, exitCode));
   }
 
-  /** Makes the health probes of a task fail or succeed from now on. */
+  /**
+   * Makes the health probes of a task succeed or fail from now on. Does nothing if the task is not
+   * on any machine.
+   */
   public void setHealthy(TaskId task, boolean healthy) {
     onRuntimeOf(task, runtime -> runtime.setHealthy(task, healthy));
   }
@@ -488,7 +577,10 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /** Ends every fault: all machines run, all lines are whole, all is as quick as it can be. */
+  /**
+   * Ends all faults and cancels the scheduled ones. This starts all machines, restores the network
+   * to {@link NetworkConditions#LAN}, and resets disks, clocks and runtimes.
+   */
   public void heal() {
     note("all faults cease");
     faults.cancel();
@@ -509,7 +601,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return supervision;
   }
 
-  /** Its managers as members with one configuration; the first call switches all off. */
+  /**
+   * Returns the managers as members of an application cluster that forms from a configured list.
+   * The first call powers off all managers.
+   */
   SimulatedMembers members() {
     if (members == null) {
       members = new SimulatedMembers(this, consensus);
@@ -521,7 +616,7 @@ public final class SimulatedCluster implements AutoCloseable {
     return members;
   }
 
-  /** A machine is another node from now on. */
+  /** Assigns a new node id to a machine. */
   void identify(SimulatedMachine machine, NodeId id) {
     machines.identify(machine, id);
   }
@@ -530,7 +625,7 @@ public final class SimulatedCluster implements AutoCloseable {
     return power;
   }
 
-  /** What a machine runs tasks in after all was lost that ran before. */
+  /** Creates an empty runtime for a machine whose previous tasks were lost. */
   SimulatedRuntime newRuntime(SimulatedMachine machine) {
     return machines.newRuntime(machine.name, machine.hardware);
   }
@@ -547,12 +642,12 @@ public final class SimulatedCluster implements AutoCloseable {
     return users;
   }
 
-  /** How many tasks run, as the committed state has it. */
+  /** Returns the number of tasks that are running according to the committed state. */
   public long runningTasks() {
     return view().tasks().stream().filter(task -> task.state() == TaskState.RUNNING).count();
   }
 
-  /** Ends all that runs. */
+  /** Stops all machines and their tasks. */
   @Override
   public void close() {
     consensus.close();

@@ -22,13 +22,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a consensus protocol does, seen from outside: one leader a term, entries that commit once a
- * majority has them on disk, leaders that learn late that they lead no more, followers that lag.
+ * Models the observable behavior of the managers' consensus protocol. Each term has one leader, and
+ * an entry commits once a majority has it on disk. Followers can lag, and a deposed leader learns
+ * late that it was replaced.
  *
- * <p>The outcome of the protocol is modelled and not its messages; latency, lines that are cut and
- * disks decide about it as they would about the real one. What a majority holds when a leader is
- * lost survives, all else is dropped; now and then a late entry of an earlier term still gets into
- * the log, for every replica to refuse alike.
+ * <p>The class owns the voters, the current term and leader, the entries in flight and the
+ * committed log. It runs on the simulation's single thread. It computes the outcome of the protocol
+ * from latencies, partitions and disks instead of exchanging messages. That is cheap, but it does
+ * not test the Raft implementation.
+ *
+ * <p>When a leader is lost, the entries that a majority has survive and the others are dropped.
+ * Occasionally a dropped entry of an earlier term still reaches the log later, and every replica
+ * must then reject it.
  */
 final class SimulatedConsensus {
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1_000);
@@ -70,13 +75,13 @@ final class SimulatedConsensus {
     return fullEntrySize;
   }
 
-  /** Whether a machine has a say, running or not. */
+  /** Returns whether a machine is a voter, regardless of whether it is running. */
   boolean isVoter(String name) {
     return voters.named(name) != null;
   }
 
   /**
-   * Gives a machine a say, with nothing on its disk yet.
+   * Adds a machine as a voter with an empty disk.
    *
    * @throws UnavailableException if there is no leader
    */
@@ -89,11 +94,12 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Takes a machine's say away, and its disk with it. A leader that shall go hands over first.
+   * Removes a voter and discards its disk. If the voter is the leader, it only steps down, and the
+   * next leader must repeat the removal.
    *
-   * @param asker the manager that wants it; only the leader can
-   * @return fails with {@link UnavailableException} if it stays, because the others could decide
-   *     nothing without it or there is no leader
+   * @param asker the manager that requests the removal, which must be the leader
+   * @return a stage that fails with {@link UnavailableException} if the voter was not removed, for
+   *     example because the remaining voters would have no quorum
    */
   CompletionStage<Void> remove(String asker, String name) {
     SimulatedLog now = leader;
@@ -127,12 +133,12 @@ final class SimulatedConsensus {
     return CompletableFuture.failedFuture(new UnavailableException(why));
   }
 
-  /** The manager that others follow now; null if there is none. */
+  /** Returns the name of the current leader, or null if there is none. */
   @Nullable String leader() {
     return leader == null ? null : leader.voter.name;
   }
 
-  /** A log for a new life of a manager's process. */
+  /** Creates the log for a newly started process of a manager. */
   SimulatedLog start(String name, Loop managersLoop) {
     Voter voter = Objects.requireNonNull(voters.named(name), name);
     SimulatedLog log = new SimulatedLog(this, voter, managersLoop);
@@ -150,7 +156,10 @@ final class SimulatedConsensus {
     }
   }
 
-  /** A manager ended gracefully; its successor takes over at once. */
+  /**
+   * Handles a manager that has closed its log gracefully. If the manager was the leader, a
+   * successor is elected immediately.
+   */
   void left(Voter voter, View state) {
     voter.kept = state;
     voter.log = null;
@@ -160,7 +169,11 @@ final class SimulatedConsensus {
     review();
   }
 
-  /** A manager's process dies, and its disk with it if {@code losesState}. */
+  /**
+   * Handles the crash of a manager's process.
+   *
+   * @param losesState whether the manager also loses its disk
+   */
   void crashed(String name, boolean losesState) {
     Voter voter = voters.named(name);
     if (voter == null) {
@@ -179,7 +192,9 @@ final class SimulatedConsensus {
     review();
   }
 
-  /** Every voter gets a disk with that state, and nothing else. No manager may be running. */
+  /**
+   * Replaces the contents of every voter's disk with the given state. No manager may be running.
+   */
   void restore(View state) {
     leader = null;
     inFlight.clear();
@@ -192,7 +207,7 @@ final class SimulatedConsensus {
     }
   }
 
-  /** Takes leadership away from the leader; an election chooses the next one. */
+  /** Deposes the leader and schedules an election. */
   void depose() {
     SimulatedLog old = leader;
     if (old != null) {
@@ -203,7 +218,7 @@ final class SimulatedConsensus {
     }
   }
 
-  /** A leader cannot continue, and says so. */
+  /** Handles a manager that gives up its leadership because it cannot write. */
   void resigned(SimulatedLog log) {
     log.lose();
     if (log == leader) {
@@ -224,7 +239,7 @@ final class SimulatedConsensus {
     review();
   }
 
-  /** Until the next call of {@link #disk}. */
+  /** Makes a voter's disk complete no writes until the next call of {@link #disk}. */
   void hangDisk(String name) {
     Voter voter = voters.named(name);
     if (voter != null) {
@@ -238,13 +253,16 @@ final class SimulatedConsensus {
       if (proposal.entry.term() < term && chance.withProbability(STALE_ENTRIES)) {
         appendLater(proposal.entry);
       }
-      return; // it learns later
+      return; // The proposer was deposed, and learns that later.
     }
     inFlight.add(proposal);
     plan(proposal);
   }
 
-  /** Works out when a majority will have an entry, and when the leader will know. */
+  /**
+   * Computes when a majority will have an entry on disk and when the leader will learn of it, and
+   * schedules the commit. The entry stays unscheduled while no majority can write it.
+   */
   private void plan(Proposal proposal) {
     String from = proposal.proposer.voter.name;
     long now = time.elapsed().toNanos();
@@ -268,10 +286,11 @@ final class SimulatedConsensus {
     acks.sort((a, b) -> Long.compare(a[1], b[1]));
     proposal.durableAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[0]);
     if (acks.size() > needed && proposer.isStalledFor(diskTimeout())) {
-      proposal.durableAt = acks.get(needed)[0]; // a majority has it without the leader
+      // The followers form a majority without the stalled leader.
+      proposal.durableAt = acks.get(needed)[0];
     }
     proposal.committedAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[1]);
-    for (Proposal before : inFlight) { // entries commit in order
+    for (Proposal before : inFlight) { // Entries commit in order.
       if (before == proposal) {
         break;
       }
@@ -283,7 +302,10 @@ final class SimulatedConsensus {
     }
   }
 
-  /** A leader that has not written an entry in time steps down, if the others can write. */
+  /**
+   * Deposes a leader that has not written an entry within the disk timeout, provided that a
+   * majority of the other voters can write.
+   */
   private void giveWayIfOvertaken(Proposal proposal) {
     SimulatedLog log = proposal.proposer;
     if (inFlight.contains(proposal) && voters.isOvertaken(log.voter, diskTimeout())) {
@@ -319,7 +341,7 @@ final class SimulatedConsensus {
     loop.schedule(chance.between(Duration.ZERO, MAX_DELAY_OF_STALE), () -> append(entry));
   }
 
-  /** Sends a replica what it lacks. */
+  /** Schedules the delivery of the committed items that a voter's replica lacks. */
   private void pump(Voter voter) {
     SimulatedLog log = voter.log;
     if (log == null || !log.isOpen() || voter.applied >= items.end() || leader == null) {
@@ -352,7 +374,10 @@ final class SimulatedConsensus {
     }
   }
 
-  /** Looks what follows from a change of lines, disks or processes. */
+  /**
+   * Reacts to a change in the network, the disks or the running processes. A healthy leader resumes
+   * replication, and otherwise an election is scheduled.
+   */
   void review() {
     if (term == 0) {
       return;
@@ -375,7 +400,11 @@ final class SimulatedConsensus {
     }
   }
 
-  /** How long a silent leader stays; with a failover time, up to the worst case of Ratis. */
+  /**
+   * Returns a random time that it takes to detect a failed leader. This is one to two seconds by
+   * default. With a configured failover time it is one to four election timeouts, which covers the
+   * worst case of Ratis.
+   */
   private Duration patience() {
     FailoverTiming timing = FailoverTiming.of(settings.get());
     return timing == null
@@ -383,7 +412,11 @@ final class SimulatedConsensus {
         : chance.between(timing.electionTimeout(), timing.electionTimeout().multipliedBy(4));
   }
 
-  /** How long ago a majority last answered a leader, which asks twice in each election timeout. */
+  /**
+   * Returns how long ago a majority last confirmed this log's leadership. With a configured
+   * failover time, half an election timeout is added, because a leader sends heartbeats only at
+   * that interval.
+   */
   Duration unconfirmedFor(SimulatedLog log) {
     if (log == leader && isHealthy()) {
       log.confirmed = time.elapsed();
@@ -400,7 +433,8 @@ final class SimulatedConsensus {
   private void elect() {
     List<Voter> able = voters.candidates();
     List<Voter> prompt = able.stream().filter(v -> !v.isStalledFor(diskTimeout())).toList();
-    List<Voter> candidates = prompt.isEmpty() ? able : prompt; // the first to store its vote wins
+    // Prefer fast disks, because the first candidate to store its vote wins.
+    List<Voter> candidates = prompt.isEmpty() ? able : prompt;
     SimulatedLog old = leader;
     if (candidates.isEmpty()) {
       leader = null;
@@ -429,7 +463,10 @@ final class SimulatedConsensus {
     voters.all().forEach(this::pump);
   }
 
-  /** What a majority holds survives its leader; the rest is lost, or comes too late. */
+  /**
+   * Resolves the uncommitted entries of a lost leader. Entries that a majority has on disk are
+   * committed. The others are dropped, or are appended later as stale entries.
+   */
   private void resolveInFlight() {
     long now = time.elapsed().toNanos();
     boolean survives = true;
@@ -444,7 +481,10 @@ final class SimulatedConsensus {
     inFlight.clear();
   }
 
-  /** A leader that was replaced learns of it sooner or later. */
+  /**
+   * Notifies a deposed leader that it has lost leadership. This takes one network delay if the new
+   * leader can reach it, and otherwise as long as detecting a failure.
+   */
   private void notice(SimulatedLog old) {
     Duration patience =
         leader != null && network.connects(leader.voter.name, old.voter.name)

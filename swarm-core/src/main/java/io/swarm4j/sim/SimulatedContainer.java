@@ -35,9 +35,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task of the simulated runtime.
+ * A task of the {@link SimulatedRuntime}. It runs no code, but goes through preparation, start and
+ * exit with the delays and failures that its {@link SimulatedImage} prescribes.
  *
- * <p>There may be very many of them, so that what is shared or not needed yet is not made.
+ * <p>The object owns the task's lifecycle state, timers and simulated resource usage, and is used
+ * only on the runtime's loop. A large simulation has very many tasks, so futures are created lazily
+ * or shared, at the cost of many nullable fields.
  */
 final class SimulatedContainer implements Container, TaskLease.Holder {
   private static final int KILLED = 137;
@@ -102,12 +105,14 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     lease = newLease;
   }
 
-  /** What its code would be told if it asked. */
+  /**
+   * Returns whether the task has a lease that has not expired, as the task's own code would see it.
+   */
   boolean holdsLease() {
     return lease != null && lease.isHeld();
   }
 
-  /** Whether it runs, or ran and has ended. */
+  /** Returns whether the task has started, even if it has exited since. */
   boolean hasStarted() {
     return startedAt != null;
   }
@@ -116,7 +121,10 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     return startedAt != null && exit == null && !runtime.isPoweredOff();
   }
 
-  /** Whether it has come to listen on the ports that are declared for it, if it ever started. */
+  /**
+   * Returns whether the task has started and has begun to listen on its declared ports, even if it
+   * has exited since.
+   */
   boolean hasListened() {
     return startedAt != null && awaitedPorts().isEmpty();
   }
@@ -142,7 +150,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     return context;
   }
 
-  /** The secrets and configs that it can read now. */
+  /** Returns the secrets and configs that the task can currently read. */
   List<TaskFile> files() {
     return replaced == null ? context.files() : replaced;
   }
@@ -200,7 +208,10 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
             .withPayloads(TaskFile.versions(context.files())));
   }
 
-  /** The outcome of {@code step}, taken after a delay, or at once if there is none. */
+  /**
+   * Runs {@code step} after the delay plus the runtime's extra delay, or immediately if both are
+   * zero. The result never completes if the machine loses power first.
+   */
   private <T> CompletableFuture<T> after(
       @Nullable Duration delay, Supplier<CompletableFuture<T>> step) {
     if (runtime.isPoweredOff()) {
@@ -252,7 +263,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     return ended;
   }
 
-  /** Ends it, if it runs. */
+  /** Makes the task exit with the given code. Does nothing if the task is not running. */
   void end(int code, String message) {
     if (!isRunning()) {
       return;
@@ -269,7 +280,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     }
   }
 
-  /** Nothing of it is ever heard again. */
+  /** Cancels the task's timers after a power loss, so that it never reports an exit. */
   void vanish() {
     ownEnd.cancel();
     forcedEnd.cancel();
@@ -347,7 +358,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
         healthy ? new ProbeResult(true, 0, "") : new ProbeResult(false, 1, "simulated"));
   }
 
-  /** A simulated task writes nothing. */
+  /** Delivers no output, because a simulated task writes none. */
   @Override
   public AutoCloseable logs(LogOptions options, LogSink sink) {
     if (options.follow()) {
@@ -358,7 +369,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     return () -> {};
   }
 
-  /** Every command succeeds. */
+  /** Completes with exit code 0 for every command, or fails if the task is not running. */
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
     String text = "task " + context.name() + " does not run";
@@ -384,7 +395,10 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     return DONE;
   }
 
-  /** It accepts on every port once it listens, sends nothing, and waits for the client's close. */
+  /**
+   * Accepts a connection to any port, unless the task is not running or does not listen on that
+   * port yet. The connection carries no data and stays open until the client closes it.
+   */
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     if (!isRunning() || awaitedPorts().contains(port)) {

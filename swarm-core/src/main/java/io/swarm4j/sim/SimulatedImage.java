@@ -7,18 +7,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the tasks of an image behave under simulation.
+ * Describes how the tasks of an image behave in a simulation. Create an instance with {@link
+ * #builder()} or {@link #exits}.
  *
- * @param prepareDelay time that the preparation takes; null stands for none
- * @param startDelay time that the start takes; null stands for none
- * @param prepareFailure probability that the preparation fails, 0 to 1
- * @param startFailure probability that the start fails, 0 to 1
- * @param exitAfter time after the start at which it ends by itself; null stands for never
- * @param exitCode code with which it ends by itself
- * @param stopDelay time that it takes to end once it is asked; null stands for none
- * @param ignoresStop whether it runs on until it is killed
- * @param unhealthyAfter time after the start from which its probes fail; null stands for never
- * @param health the health check that the image brings along; null for none
+ * @param prepareDelay how long the preparation of a task takes, or null for no delay
+ * @param startDelay how long the start takes, or null for no delay
+ * @param prepareFailure the probability that the preparation fails, from 0 to 1
+ * @param startFailure the probability that the start fails, from 0 to 1
+ * @param exitAfter how long a task runs before it exits on its own, or null if it runs forever
+ * @param exitCode the code with which a task exits on its own
+ * @param stopDelay how long a task takes to exit after a stop request, or null for no delay
+ * @param ignoresStop whether a task ignores stop requests and runs until it is killed
+ * @param unhealthyAfter how long after the start a task's health probes begin to fail, or null if
+ *     they never do
+ * @param health the health check that the image defines, or null for none
  */
 @RecordBuilder
 public record SimulatedImage(
@@ -34,19 +36,28 @@ public record SimulatedImage(
     @Nullable HealthCheck health)
     implements SimulatedImageBuilder.With {
 
-  /** Does everything at once, and runs for ever. */
+  /**
+   * The default behavior. Tasks prepare, start and stop without delay, never fail, and run forever.
+   */
   public static final SimulatedImage INSTANT = builder().build();
 
   /**
-   * The variable that tells a simulated task how long after its start it listens on its declared
-   * ports, such as {@code PT6S}. Without it, a task listens at once.
+   * The name of the environment variable that sets how long after its start a simulated task begins
+   * to listen on its declared ports. The value is an ISO 8601 duration such as {@code PT6S}. By
+   * default a task listens immediately.
    */
   public static final String LISTEN_DELAY = "SIMULATED_LISTEN_DELAY";
 
-  /** The variable with the cores that a simulated task keeps busy, such as {@code 0.5}. */
+  /**
+   * The name of the environment variable that sets how many CPU cores a simulated task keeps busy,
+   * such as {@code 0.5}. The default is 0.
+   */
   public static final String CPU = "SIMULATED_CPU";
 
-  /** The variable with the bytes of memory that a simulated task uses. */
+  /**
+   * The name of the environment variable that sets how many bytes of memory a simulated task uses.
+   * The default is 0.
+   */
   public static final String MEMORY = "SIMULATED_MEMORY";
 
   public SimulatedImage {
@@ -62,12 +73,12 @@ public record SimulatedImage(
         .orThrow();
   }
 
-  /** Starts from {@link #INSTANT}. */
+  /** Returns a builder whose initial values are those of {@link #INSTANT}. */
   public static SimulatedImageBuilder builder() {
     return SimulatedImageBuilder.builder();
   }
 
-  /** Runs for {@code span} and ends with {@code code}. */
+  /** Returns an image whose tasks run for {@code span} and then exit with {@code code}. */
   public static SimulatedImage exits(Duration span, int code) {
     return builder().exitAfter(span).exitCode(code).build();
   }

@@ -9,8 +9,12 @@ import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Carries a follower's forwarded writes and reads over the simulated network, which may lose or
- * repeat them.
+ * Carries a follower's forwarded writes and read-index requests to the leader over the simulated
+ * network.
+ *
+ * <p>The link keeps no state of its own, and runs its timers on the follower's loop. It resends a
+ * write every second until it gets a response or times out, so the leader may receive a write more
+ * than once. Read-index requests are only delayed, never lost or duplicated.
  */
 record SimulatedLeaderLink(SimulatedCluster cluster, SimulatedMachine machine, Loop loop)
     implements LeaderLink {
@@ -25,8 +29,9 @@ record SimulatedLeaderLink(SimulatedCluster cluster, SimulatedMachine machine, L
   }
 
   /**
-   * Asks the leader how far the log is committed, and completes once {@code reader} is that far;
-   * fails if that takes too long.
+   * Returns a future that completes once {@code reader} has applied everything that is committed
+   * now, and no sooner than one round trip to the leader. The future fails if no leader is
+   * reachable or the reader does not catch up within about a second.
    */
   CompletableFuture<Void> readIndex(Manager reader) {
     CompletableFuture<Void> done = new CompletableFuture<>();

@@ -13,12 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** One manager's end of the replicated log, for one life of its process. */
+/**
+ * One manager's access to the simulated replicated log. Each start of the manager's process creates
+ * a new instance.
+ *
+ * <p>The instance tracks whether its manager believes that it is the leader, and which of its
+ * proposals are unanswered. It is used on the manager's loop. {@link SimulatedConsensus} decides
+ * about elections and commits, and the {@link Voter} keeps the state across restarts in memory, so
+ * no serialization or disk I/O is exercised.
+ */
 final class SimulatedLog implements Log {
   final Voter voter;
   final Loop loop;
 
-  /** When it was last found to lead a majority, as time since the start. */
+  /** The elapsed virtual time at which a majority last confirmed this manager's leadership. */
   Duration confirmed = Duration.ZERO;
 
   private final SimulatedConsensus consensus;
@@ -33,13 +41,19 @@ final class SimulatedLog implements Log {
     this.loop = loop;
   }
 
-  /** An entry on its way, and who waits for it. */
+  /**
+   * An entry that has been proposed but not yet answered, with the future on which its proposer
+   * waits.
+   */
   static final class Proposal {
     final LogEntry entry;
     final SimulatedLog proposer;
     final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
 
-    /** Nanoseconds since the start; {@link Long#MAX_VALUE} while there is no majority. */
+    /**
+     * The elapsed virtual time, in nanoseconds, at which a majority has the entry on disk. It is
+     * {@link Long#MAX_VALUE} while no majority can write the entry.
+     */
     long durableAt = Long.MAX_VALUE;
 
     long committedAt = Long.MAX_VALUE;
@@ -75,7 +89,8 @@ final class SimulatedLog implements Log {
   }
 
   /**
-   * Its manager learns that it no longer leads; what it waits for may or may not have come true.
+   * Notifies the manager that it is no longer the leader, and fails its unanswered proposals. These
+   * proposals may still have been committed.
    */
   void lose() {
     if (leading) {

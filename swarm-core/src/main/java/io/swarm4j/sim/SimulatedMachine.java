@@ -15,17 +15,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of a simulated swarm: what runs on it, and what outlives a crash. */
+/**
+ * A machine of a simulated swarm. It holds the components of the running node process, and the
+ * identity and runtime that outlive a crash of that process.
+ */
 final class SimulatedMachine {
   final String name;
   final String address;
   final Loop hardware;
   SimulatedRuntime runtime;
 
-  /** The role that its process knows. */
+  /** The role in which the machine's process runs, which may lag behind the committed state. */
   NodeRole role;
 
-  @SuppressWarnings("NullAway.Init") // set when it joins, before it is powered on
+  @SuppressWarnings("NullAway.Init") // The id is assigned before the agent starts.
   NodeId id;
 
   @Nullable Loop agentLoop;
@@ -36,19 +39,22 @@ final class SimulatedMachine {
   @Nullable Forwarder forwarder;
   @Nullable ReadBarrier reads;
 
-  /** The newest connection of its agent. */
+  /** The agent's most recent connection to a manager. */
   Managers.@Nullable Link link;
 
-  /** Whether a leader has opened a session with the current life of its agent. */
+  /** Whether a leader has opened a session with the agent since the agent last started. */
   boolean registered;
 
-  /** Whether its agent is ending its tasks, after which the power goes off. */
+  /**
+   * Whether the agent is stopping its tasks for a graceful shutdown, after which the machine is
+   * powered off.
+   */
   boolean closing;
 
-  /** Whether its process is frozen. */
+  /** Whether the machine's process is paused. */
   boolean paused;
 
-  /** What its process does when it is frozen no more. */
+  /** The work that became due while the process was paused, and that runs when it resumes. */
   final List<Runnable> backlog = new ArrayList<>();
 
   List<? extends Reconciler> components = List.of();

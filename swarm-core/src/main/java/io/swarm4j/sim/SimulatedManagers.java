@@ -13,11 +13,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's way to the leader: it asks any manager in reach who leads, and talks to that one over
- * the simulated network.
+ * Connects a machine's agent to the leader over the simulated network.
  *
- * @param connected false once another process has taken the place of this one
- * @param wire sees what arrives at the machine, right before its agent does
+ * <p>The record itself has no mutable state. Each connection owns a channel in each direction and a
+ * session at the leader's dispatcher, and all run on the simulation's single thread. The leader is
+ * looked up directly instead of being discovered through other managers, and messages are passed as
+ * objects, so neither redirection nor serialization is exercised.
+ *
+ * @param connected returns false once another process has replaced this agent
+ * @param wire observes each message that arrives at the machine, just before the agent receives it
  */
 record SimulatedManagers(
     SimulatedCluster cluster,
@@ -53,7 +57,8 @@ record SimulatedManagers(
       this.closed = closed;
       this.up = cluster.network().channel(machine.name, peerMachine.name);
       this.down = cluster.network().channel(peerMachine.name, machine.name);
-      NodeId node = machine.id; // a machine that loses its disk returns as another node
+      // Capture the id, because a machine that loses its disk returns as a different node.
+      NodeId node = machine.id;
       this.peer =
           manager
               .dispatcher()
@@ -81,7 +86,8 @@ record SimulatedManagers(
       if (open != null && peerMachine.manager == manager) {
         open.hear(message);
       } else if (peerMachine.isUp()) {
-        down.send(this::reset); // another process has that port now, or none
+        // The manager has stopped or restarted, so its machine resets the connection.
+        down.send(this::reset);
       }
     }
 

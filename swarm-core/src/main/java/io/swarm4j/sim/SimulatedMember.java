@@ -18,7 +18,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The process and the disk of one configured member, on which the real {@link Formation} runs. */
+/**
+ * Simulates the process and the disk of one member of an application cluster, so that the
+ * production {@link Formation} state machine can run on them.
+ *
+ * <p>The object owns the member's disk, its configuration and the loop of its current process, and
+ * runs on the simulation's single thread. The disk is reduced to a phase, a swarm and a node id.
+ * Disk operations take a random time, so that faults can interrupt them.
+ */
 final class SimulatedMember implements Formation.Member {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
   private static final Duration MAX_STEP = Duration.ofMillis(400);
@@ -32,19 +39,22 @@ final class SimulatedMember implements Formation.Member {
   private long instance;
   private boolean manages;
 
-  /** The release of the application that it starts with. */
+  /** The application version with which the member starts. */
   int release = 1;
 
-  /** The cluster id that it starts with; empty for none. */
+  /** The cluster id in the member's configuration, or an empty string if none is configured. */
   String requiredSwarm = "";
 
-  /** The list that it starts with, if that is not the list of all others. */
+  /**
+   * The member list in this member's configuration, or null if it uses the same list as the other
+   * members.
+   */
   @Nullable MemberList otherList;
 
-  /** Whether it starts with a secret that the others do not accept. */
+  /** Whether the member is configured with a secret that the other members do not accept. */
   boolean otherSecret;
 
-  /** What outlives the process. */
+  /** The contents of a member's disk, which survive a restart of its process. */
   record Disk(Phase phase, @Nullable FormingSwarm swarm, @Nullable NodeId identity) {
     static final Disk EMPTY = new Disk(Phase.EMPTY, null, null);
 
@@ -79,7 +89,7 @@ final class SimulatedMember implements Formation.Member {
     return loop != null;
   }
 
-  /** Whether its manager was started. */
+  /** Returns whether the member has started its manager. */
   boolean manages() {
     return manages;
   }
@@ -102,7 +112,12 @@ final class SimulatedMember implements Formation.Member {
     formation.start();
   }
 
-  /** Ends the process; the others see its connections close unless it ends {@code silently}. */
+  /**
+   * Kills the member's process. A member that was still founding or joining a swarm is left with an
+   * empty disk.
+   *
+   * @param silently whether the agent's connection stays open, as after a power loss
+   */
   void kill(boolean silently) {
     if (loop != null) {
       loop.close();
@@ -114,13 +129,19 @@ final class SimulatedMember implements Formation.Member {
     }
   }
 
-  /** Of a member whose manager does not run. */
+  /**
+   * Replaces the member's disk and discards its replicated log. The member's manager must not be
+   * running.
+   */
   void replaceDisk(Disk other) {
     all.forgetLog(this);
     disk = other;
   }
 
-  /** Its swarm has got the engine, in which its machine has another identity. */
+  /**
+   * Replaces the node id on the member's disk. This is needed when its swarm continues on the real
+   * engine, where its machine has a different node id.
+   */
   void identifyAs(NodeId id) {
     disk = new Disk(disk.phase(), disk.swarm(), id);
   }
@@ -197,7 +218,10 @@ final class SimulatedMember implements Formation.Member {
     return replaced ? standing().replacingAsker() : standing();
   }
 
-  /** A call over the network, whose result arrives on the loop of this life of the process. */
+  /**
+   * Calls another member over the simulated network. The result completes on the loop of the
+   * caller's current process, and fails if no response arrives within five seconds.
+   */
   private <T> CompletionStage<T> call(
       String address, Function<SimulatedMember, CompletionStage<T>> request) {
     Loop own = Objects.requireNonNull(loop);
@@ -240,7 +264,7 @@ final class SimulatedMember implements Formation.Member {
     return answer;
   }
 
-  /** Something that takes a while, so that faults can come before its end. */
+  /** Runs {@code work} after a random delay, so that faults can occur before it completes. */
   private <T> CompletionStage<T> later(Supplier<T> work) {
     CompletableFuture<T> done = new CompletableFuture<>();
     Objects.requireNonNull(loop)

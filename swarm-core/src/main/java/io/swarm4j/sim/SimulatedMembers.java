@@ -28,11 +28,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The managers of a simulated swarm as members with one configuration, and what can happen to them.
+ * Runs the managers of a simulated swarm as members of an application cluster that forms from a
+ * configured list, and injects faults into them.
  *
- * <p>All begin switched off, with empty disks. The swarms that they found are models ({@link
- * FormingSwarm}). The first that is formed continues on the real engine, whose state is that of a
- * swarm with all its managers and nothing else; a second one is a breach.
+ * <p>All members start powered off, with empty disks. The class owns the members, their lost disks
+ * and any empty copies, and runs on the simulation's single thread.
+ *
+ * <p>A newly founded swarm is only a model ({@link FormingSwarm}). The first swarm that is
+ * completely formed continues on the real engine, whose state then contains just the managers. A
+ * second formed swarm is an invariant violation.
  */
 final class SimulatedMembers {
   final MemberList list;
@@ -67,7 +71,10 @@ final class SimulatedMembers {
         .orElse(null);
   }
 
-  /** Where the configured names lead for a member. */
+  /**
+   * Returns the addresses to which a member's configured names resolve. For an empty copy, these
+   * are the addresses of the copies.
+   */
   List<String> addressesFor(SimulatedMember member) {
     return copies.contains(member)
         ? copies.stream().map(each -> each.machine.address).toList()
@@ -78,29 +85,30 @@ final class SimulatedMembers {
     return workers;
   }
 
-  /** How many swarms were founded. */
+  /** Returns how many swarms the members have founded. */
   int founded() {
     return founded;
   }
 
-  // What happens to them.
+  // The following methods start members and inject faults.
 
   void start(String name) {
     resume(name);
     if (named(name).machine.closing) {
-      named(name).kill(false); // it takes too long
+      named(name).kill(false); // The graceful shutdown has not finished yet, so cut it short.
     }
     if (!named(name).isUp()) {
-      workers.disturbed(); // it may have been away for less than the time between two looks
+      workers.disturbed(); // The outage may have been too short for the periodic check to notice.
     }
     named(name).start();
   }
 
   /**
-   * Starts as many empty copies as there are members, for which the names lead to themselves. Does
-   * nothing before the swarm is formed.
+   * Simulates switching the members' DNS names to new machines. Starts one copy with an empty disk
+   * for each member, and lets the names resolve to the copies for those copies only. Does nothing
+   * before the swarm is formed.
    *
-   * @param withClusterId whether their configuration has the id of that swarm
+   * @param withClusterId whether the copies are configured with the id of the existing swarm
    */
   void switchNames(boolean withClusterId) {
     if (formed == null) {
@@ -109,7 +117,8 @@ final class SimulatedMembers {
     for (int i = copies.size(); i < list.size(); i++) {
       String name = "copy" + (i + 1);
       SimulatedMachine old = List.copyOf(members.values()).get(i).machine;
-      SimulatedMachine machine = // no engine ever runs on it
+      // The copy never runs a manager or an agent, so it can share the old hardware and runtime.
+      SimulatedMachine machine =
           new SimulatedMachine(
               name, NodeRole.MANAGER, "10.253.0." + (i + 1), old.hardware, old.runtime);
       SimulatedMember copy = new SimulatedMember(cluster, this, machine);
@@ -123,7 +132,10 @@ final class SimulatedMembers {
     copies.forEach(copy -> copy.kill(false));
   }
 
-  /** Does nothing to a member that is entering, if the cluster could not do without its disk. */
+  /**
+   * Kills a member's process. A member that is still founding or joining would lose its disk, so it
+   * is spared if that would cost the cluster its quorum.
+   */
   void kill(String name, boolean silently) {
     SimulatedMember member = named(name);
     if (member.isUp() && (member.disk().phase() != Phase.ENTERING || canLose(member))) {
@@ -133,7 +145,7 @@ final class SimulatedMembers {
     }
   }
 
-  /** Closes a member gracefully, and starts it with another release. */
+  /** Shuts a member down gracefully and restarts it with the given application version. */
   void upgrade(String name, int release) {
     SimulatedMember member = named(name);
     member.release = release;
@@ -150,7 +162,12 @@ final class SimulatedMembers {
     }
   }
 
-  /** Restarts a member with one more address in its list, at which nothing runs, or without it. */
+  /**
+   * Restarts a member with a changed member list.
+   *
+   * @param longer whether the list has an extra address at which nothing runs, instead of being the
+   *     common list
+   */
   void changeList(String name, boolean longer) {
     List<String> entries = new ArrayList<>(list.entries());
     entries.add("10.253.1.1");
@@ -158,20 +175,25 @@ final class SimulatedMembers {
     upgrade(name, named(name).release);
   }
 
-  /** Restarts a member with a secret of its own, or with the common one. */
+  /**
+   * Restarts a member with a changed secret.
+   *
+   * @param own whether the member gets a secret that the others reject, instead of the common
+   *     secret
+   */
   void changeSecret(String name, boolean own) {
     named(name).otherSecret = own;
     upgrade(name, named(name).release);
   }
 
-  /** Kills a member and empties its disk, unless that would cost a complete swarm its quorum. */
+  /** Kills a member and erases its disk, unless that would cost a complete swarm its quorum. */
   void loseDisk(String name) {
     if (canLose(named(name))) {
       destroyDisk(name);
     }
   }
 
-  /** The same whatever it costs. */
+  /** Kills a member and erases its disk, even if the swarm loses its quorum as a result. */
   void destroyDisk(String name) {
     SimulatedMember member = named(name);
     cluster.note("member " + name + " loses its disk");
@@ -183,7 +205,10 @@ final class SimulatedMembers {
     member.replaceDisk(Disk.EMPTY);
   }
 
-  /** The same, but it gets the disk back that it has lost last, if that was replaced since. */
+  /**
+   * Kills a member and gives it back the disk that it lost most recently. Does nothing unless the
+   * node on that disk has since been removed from the swarm and the swarm keeps its quorum.
+   */
   void restoreOldDisk(String name) {
     Disk old = lostDisks.get(name);
     if (old != null
@@ -209,7 +234,7 @@ final class SimulatedMembers {
         >= list.majority();
   }
 
-  /** Freezes a member's process, as a long garbage collection does. */
+  /** Freezes a member's process, as a long garbage collection pause does. */
   void pause(String name) {
     SimulatedMachine machine = named(name).machine;
     if (named(name).isUp() && !machine.paused) {
@@ -227,7 +252,7 @@ final class SimulatedMembers {
     }
   }
 
-  /** What is still on its way; empty if nothing is. */
+  /** Returns the reasons why the cluster has not settled, or an empty list if it has. */
   List<String> problems() {
     List<String> found = new ArrayList<>(workers.problems());
     members.forEach(
@@ -238,7 +263,7 @@ final class SimulatedMembers {
     return found;
   }
 
-  // What their swarms do.
+  // The following methods model the swarms that the members found and join.
 
   FormingSwarm newSwarm(SimulatedMember founder) {
     FormingSwarm swarm = new FormingSwarm("s" + ++founded, cluster.network());
@@ -250,7 +275,10 @@ final class SimulatedMembers {
     return swarm != null && swarm.equals(formed);
   }
 
-  /** A member lets the application use its swarm. */
+  /**
+   * Handles a member that declares its swarm formed and ready for the application. The first such
+   * swarm continues on the real engine, and any other is an invariant violation.
+   */
   void formed(SimulatedMember member) {
     FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());
     if (formed == null) {
@@ -298,7 +326,12 @@ final class SimulatedMembers {
     }
   }
 
-  /** What a leader does for a member that claims a place; fails if that is to ask again. */
+  /**
+   * Handles a join request on the leader.
+   *
+   * @return the disk contents with which the claimant joins, or a failure if the claimant must
+   *     retry
+   */
   CompletionStage<Disk> admit(SimulatedMember leader, SimulatedMember claimant) {
     FormingSwarm swarm = leader.disk().swarm();
     if (swarm == null || leader.standing().activity() != Activity.LEADING) {
@@ -332,9 +365,10 @@ final class SimulatedMembers {
   }
 
   /**
-   * Gives an admitted member its vote.
+   * Makes an admitted member a voter.
    *
-   * @throws UnavailableException if it reaches no leader, or has lost its place again
+   * @throws UnavailableException if the member cannot reach a leader, or its admission is no longer
+   *     valid
    */
   void addVoter(SimulatedMember member) {
     FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());
@@ -362,7 +396,7 @@ final class SimulatedMembers {
     cluster.identify(member.machine, id);
   }
 
-  /** What a leader sees of a manager, for its roster. */
+  /** Returns the status of a manager as the leader observes it, for the {@code ManagerRoster}. */
   ManagerStatus observe(SimulatedMachine leader, Node node) {
     String name = cluster.machineOf(node.id());
     boolean votes = name != null && consensus.isVoter(name);

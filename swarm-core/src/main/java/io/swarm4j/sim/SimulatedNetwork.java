@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The network of a simulated swarm, between machines known by name: it delays, loses, doubles and
- * reorders messages, and can be cut, also in one direction only. For use on one thread.
+ * The network between the machines of a simulated swarm, which are identified by name. It can
+ * delay, lose, duplicate and reorder messages, and can cut a connection in one or both directions.
+ * This class is not thread-safe.
  */
 public final class SimulatedNetwork {
   private static final Duration RETRANSMISSION = Duration.ofMillis(200);
@@ -36,47 +37,53 @@ public final class SimulatedNetwork {
     this.chance = time.newChance();
   }
 
-  /** Changes how messages fare wherever nothing else was said. */
+  /**
+   * Sets the conditions for all pairs of machines that have none of their own. The default is
+   * {@link NetworkConditions#LAN}.
+   */
   public void conditions(NetworkConditions conditions) {
     standard = conditions;
   }
 
-  /** Changes how messages from one machine to another fare; the way back is another line. */
+  /**
+   * Sets the conditions for messages from one machine to another. The opposite direction is not
+   * affected.
+   */
   public void conditions(String from, String to, NetworkConditions conditions) {
     special.put(new Line(from, to), conditions);
   }
 
-  /** Cuts the line from one machine to another; the way back stays open. */
+  /** Drops all messages from one machine to another. The opposite direction is not affected. */
   public void cut(String from, String to) {
     change(cut.add(new Line(from, to)));
   }
 
-  /** Mends what {@link #cut} did. */
+  /** Reverses {@link #cut} for messages from one machine to another. */
   public void mend(String from, String to) {
     change(cut.remove(new Line(from, to)));
   }
 
-  /** Lets nothing out of a machine. */
+  /** Drops all messages that a machine sends to other machines. */
   public void mute(String machine) {
     change(mute.add(machine));
   }
 
-  /** Lets nothing into a machine. */
+  /** Drops all messages that other machines send to a machine. */
   public void deafen(String machine) {
     change(deaf.add(machine));
   }
 
-  /** Takes back what {@link #mute} and {@link #deafen} did. */
+  /** Reverses {@link #mute} and {@link #deafen} for a machine. */
   public void reconnect(String machine) {
     change(mute.remove(machine) | deaf.remove(machine));
   }
 
-  /** Cuts every line, in both directions, between machines of the two groups. */
+  /** Drops all messages between two groups of machines, in both directions. */
   public void partition(List<String> some, List<String> others) {
     forPairs(some, others, cut::add);
   }
 
-  /** Takes back what {@link #partition} did. */
+  /** Reverses {@link #partition} for two groups of machines. */
   public void rejoin(List<String> some, List<String> others) {
     forPairs(some, others, cut::remove);
   }
@@ -95,7 +102,7 @@ public final class SimulatedNetwork {
     change(changed);
   }
 
-  /** Mends every line and takes back all special conditions. */
+  /** Restores all connections, and resets all conditions to {@link NetworkConditions#LAN}. */
   public void heal() {
     boolean changed = !(cut.isEmpty() && mute.isEmpty() && deaf.isEmpty());
     cut.clear();
@@ -112,12 +119,15 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Has {@code listener} called whenever a line was cut or mended. */
+  /** Registers a listener that is called whenever a connection is cut or restored. */
   void onChange(Runnable listener) {
     listeners.add(listener);
   }
 
-  /** Whether a message from one machine to another has a chance to arrive. */
+  /**
+   * Returns whether the path from one machine to another is open. A message on an open path can
+   * still be lost at random.
+   */
   public boolean reaches(String from, String to) {
     if (from.equals(to)) {
       return true;
@@ -126,12 +136,12 @@ public final class SimulatedNetwork {
     return whole || !(mute.contains(from) || deaf.contains(to) || cut.contains(new Line(from, to)));
   }
 
-  /** Whether two machines can talk with each other. */
+  /** Returns whether the path between two machines is open in both directions. */
   boolean connects(String one, String other) {
     return reaches(one, other) && reaches(other, one);
   }
 
-  /** The time that one message takes. */
+  /** Returns a random latency for one message from one machine to another. */
   Duration latency(String from, String to) {
     if (from.equals(to)) {
       return Duration.ZERO;
@@ -140,7 +150,9 @@ public final class SimulatedNetwork {
     return chance.between(now.leastLatency(), now.mostLatency());
   }
 
-  /** The same where what is lost is sent again until it arrives. */
+  /**
+   * Returns a random latency for a message that is retransmitted after each loss until it arrives.
+   */
   Duration reliableLatency(String from, String to) {
     Duration latency = latency(from, to);
     double loss = from.equals(to) ? 0 : Math.min(0.9, on(from, to).loss());
@@ -154,12 +166,15 @@ public final class SimulatedNetwork {
     return special.isEmpty() ? standard : special.getOrDefault(new Line(from, to), standard);
   }
 
-  /** A direction of a connection, in which messages keep their order unless the line loses it. */
+  /**
+   * Opens a one-way channel. Its messages arrive in order, unless the network conditions reorder
+   * them.
+   */
   Channel channel(String from, String to) {
     return new Channel(from, to);
   }
 
-  /** One direction of a connection. */
+  /** One direction of a connection between two machines. */
   final class Channel {
     private final String from;
     private final String to;
@@ -170,7 +185,10 @@ public final class SimulatedNetwork {
       this.to = to;
     }
 
-    /** Sends a message; {@code delivery} runs when it arrives, if it does. */
+    /**
+     * Sends a message by scheduling {@code delivery} for its arrival time. The action does not run
+     * if the message is lost, and runs twice if it is duplicated.
+     */
     void send(Runnable delivery) {
       if (!reaches(from, to)) {
         return;

@@ -14,66 +14,92 @@ import io.swarm4j.time.Loop;
 import java.time.Instant;
 import java.util.List;
 
-/** What a simulated swarm takes from the modules above the core. */
+/**
+ * Supplies a simulated swarm with the parts of the engine that live outside the core module, such
+ * as the scheduler and the allocator. Tests can also override its methods to observe the engine or
+ * to inject defects.
+ */
 public interface SimulatedParts {
 
   /**
-   * Makes the components of one manager, in the order in which they follow up on the dispatcher;
-   * called for each life of each manager.
+   * Creates the reconcilers of one manager, in the order in which they run after the dispatcher.
+   * This method is called each time a manager starts.
    */
   List<? extends Reconciler> components();
 
-  /** Writes what a new swarm starts with, beside its settings. */
+  /**
+   * Writes the initial objects of a new swarm, in the transaction that stores its settings. By
+   * default it writes nothing.
+   */
   default void bootstrap(Transaction tx, Ids ids) {}
 
   /**
-   * Whether the leader may store an object that a follower wrote on an older state; if not, the
-   * follower runs its request again.
+   * Returns whether the leader may store an object that a follower wrote based on an older state.
+   * If not, the follower runs its request again. The default is false.
    *
-   * @param newest the leader's state, in which that object is still as the follower saw it
+   * @param newest the leader's state, in which the object is still as the follower read it
+   * @param written the object that the follower wrote
    */
   default boolean readmits(State newest, StoreObject written) {
     return false;
   }
 
-  /** The log as a manager is to see it; for those who want to watch, or to disturb it. */
+  /**
+   * Returns the log that a machine's manager uses. Override this method to observe or disturb the
+   * log. By default it returns {@code log}.
+   */
   default Log log(String machine, Log log) {
     return log;
   }
 
-  /** The withdraw gate as a manager's dispatcher is to see it. */
+  /**
+   * Returns the gate with which a machine's dispatcher delays stopping a task until the load
+   * balancers have withdrawn it. By default it returns {@code gate}.
+   */
   default EndpointGate gate(String machine, EndpointGate gate) {
     return gate;
   }
 
   /**
-   * What components of the leader remember wrongly, or have tasks wait for though it is to be had,
-   * once nothing is left to do.
+   * Checks the leader's reconcilers after the swarm has settled. It looks for cached data that
+   * differs from the committed state, and for tasks that wait for something which is available.
    *
-   * @param components of the manager that leads
+   * @param components the reconcilers of the leader
    * @param atRest the committed state
-   * @return in words; empty if all is well
+   * @return a description of each inconsistency, which by default is an empty list
    */
   default List<String> inconsistencies(List<? extends Reconciler> components, State atRest) {
     return List.of();
   }
 
-  /** The loop, and with it the clocks, as the agent of a machine is to see it. */
+  /**
+   * Returns the loop that a machine's agent uses, which also provides its clocks. By default it
+   * returns {@code loop}.
+   */
   default Loop agentLoop(String machine, Loop loop) {
     return loop;
   }
 
-  /** What the agent of a machine sends when it means to send {@code message}. */
+  /**
+   * Returns the message that a machine's agent actually sends in place of {@code message}. By
+   * default the message is unchanged.
+   */
   default ToManager message(String machine, ToManager message) {
     return message;
   }
 
-  /** Whether a wait for a service would end now with the outcome that it has converged. */
+  /**
+   * Returns whether waiting for the service would report convergence in the given state and at the
+   * given time. The default is false.
+   */
   default boolean isConverged(View view, Service service, Instant now) {
     return false;
   }
 
-  /** What must hold beyond the invariants of the core; one set for each swarm. */
+  /**
+   * Returns new instances of the invariants to check in addition to {@link Invariants#ofCore()}. By
+   * default there are none.
+   */
   default List<Invariant> invariants() {
     return List.of();
   }

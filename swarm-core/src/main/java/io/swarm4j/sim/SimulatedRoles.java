@@ -13,9 +13,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Brings machines into the role that the committed state gives them: the process of a new manager
- * starts once the others have let it in, that of one which is a worker now ends. A machine that is
- * down or out of reach does so when it is back.
+ * Makes simulated machines follow promotions and demotions in the committed state. A promoted
+ * machine starts its manager once it has been added as a voter, and a demoted machine stops its
+ * manager. A machine that is down or unreachable changes its role when it returns.
  */
 final class SimulatedRoles {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -31,12 +31,15 @@ final class SimulatedRoles {
     this.loop = loop;
   }
 
-  /** Whether a machine takes part in the managers' decisions, up or down. */
+  /**
+   * Returns whether a machine has the manager role and is a voter, regardless of whether it is
+   * running.
+   */
   boolean isManager(SimulatedMachine machine) {
     return machine.role == NodeRole.MANAGER && consensus.isVoter(machine.name);
   }
 
-  /** The leader has committed something. */
+  /** Starts a role change for each node whose role the leader has changed in a commit. */
   void committed(Commit commit) {
     commit
         .changes()
@@ -53,7 +56,10 @@ final class SimulatedRoles {
             });
   }
 
-  /** Has a machine look which role it has, until it is in that role. */
+  /**
+   * Starts to bring a machine into its committed role, retrying every second until it has that
+   * role.
+   */
   void follow(SimulatedMachine machine) {
     if (!isInRole(machine) && pending.add(machine.name)) {
       check(machine.name);
@@ -97,7 +103,10 @@ final class SimulatedRoles {
     }
   }
 
-  /** A manager tells where it is found, which the leader accepts of those only who may be one. */
+  /**
+   * Stores the manager address of a promoted machine. The request is rejected if the node is not
+   * meant to be a manager.
+   */
   private static Node announce(Transaction tx, SimulatedMachine machine) {
     Node node = tx.node(machine.id);
     if (node == null || node.role() != NodeRole.MANAGER || node.spec().role() != NodeRole.MANAGER) {

@@ -23,11 +23,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs nothing, and tells what would have happened: tasks are state machines with scripted
- * behaviour, by image.
+ * A runtime that simulates tasks instead of running them. Each task is a state machine that behaves
+ * as the {@link SimulatedImage} registered for its image prescribes.
  *
- * <p>What takes no time is done when the call returns, and its stage is complete. Not thread-safe:
- * one thread, that of the loop, owns it.
+ * <p>An operation without a delay has finished when the call returns, and its stage is already
+ * complete. This class is not thread-safe, and must be used on the thread of its loop.
  */
 public final class SimulatedRuntime implements Runtime {
   private final Loop loop;
@@ -49,10 +49,10 @@ public final class SimulatedRuntime implements Runtime {
   private boolean poweredOff;
 
   /**
-   * A runtime without tasks.
+   * Creates a runtime without tasks.
    *
-   * @param images behaviour by image reference, with its tag or, for all tags, without; any other
-   *     image behaves like {@link SimulatedImage#INSTANT}
+   * @param images the behavior of each image. A key with a tag matches only that tag, and a key
+   *     without one matches all tags. Other images behave like {@link SimulatedImage#INSTANT}.
    */
   public SimulatedRuntime(Loop loop, Chance chance, Map<String, SimulatedImage> images) {
     this.loop = loop;
@@ -60,17 +60,20 @@ public final class SimulatedRuntime implements Runtime {
     this.images = new LinkedHashMap<>(images);
   }
 
-  /** Every image does everything at once, and runs for ever. */
+  /** Creates a runtime in which every image behaves like {@link SimulatedImage#INSTANT}. */
   public static SimulatedRuntime instant(Loop loop, Chance chance) {
     return new SimulatedRuntime(loop, chance, Map.of());
   }
 
-  /** Changes how tasks of an image behave that are created from now on. */
+  /** Sets the behavior of an image for tasks that are created from now on. */
   public void behave(String image, SimulatedImage behaviour) {
     images.put(image, behaviour);
   }
 
-  /** Changes what the node says of itself. */
+  /**
+   * Sets the node description that {@link #describe()} returns. The default is a linux/amd64 node
+   * with 4 CPUs and 16 GiB of memory.
+   */
   public void describeAs(NodeDescription said) {
     description = said;
   }
@@ -100,8 +103,8 @@ public final class SimulatedRuntime implements Runtime {
   }
 
   /**
-   * What runs or has ended by itself is taken over. All else is removed, so that a start that the
-   * previous incarnation has asked for comes to nothing.
+   * Returns the tasks that have started, including those that have exited since. All other tasks
+   * are removed, so that a start which the previous agent requested does not take effect.
    */
   @Override
   public CompletionStage<List<Container>> recover() {
@@ -116,7 +119,7 @@ public final class SimulatedRuntime implements Runtime {
     return CompletableFuture.completedFuture(found);
   }
 
-  /** Has a running task end by itself. Ignored if it does not run. */
+  /** Makes a task exit with the given code. Does nothing if the task is not running here. */
   public void crash(TaskId task, int exitCode) {
     SimulatedContainer container = containers.get(task);
     if (container != null) {
@@ -124,7 +127,10 @@ public final class SimulatedRuntime implements Runtime {
     }
   }
 
-  /** Makes the probes of a task fail or succeed from now on. */
+  /**
+   * Makes the health probes of a task succeed or fail from now on. Does nothing if the task does
+   * not exist here.
+   */
   public void setHealthy(TaskId task, boolean healthy) {
     SimulatedContainer container = containers.get(task);
     if (container != null) {
@@ -133,8 +139,8 @@ public final class SimulatedRuntime implements Runtime {
   }
 
   /**
-   * Takes the machine's power away: all tasks are gone, and their end is not reported. What is
-   * asked from now on is never answered.
+   * Simulates a power loss. All tasks disappear without reporting an exit, and operations on them
+   * no longer complete.
    */
   public void powerOff() {
     poweredOff = true;
@@ -142,24 +148,29 @@ public final class SimulatedRuntime implements Runtime {
     containers.clear();
   }
 
-  /** Lets every preparation, start and stop from now on take so much longer. */
+  /**
+   * Adds a delay to every subsequent preparation, start and stop of a task. The default is zero.
+   */
   public void slowDown(Duration extra) {
     extraDelay = extra;
   }
 
-  /** Lets preparations and starts fail with this probability, beside what their image does. */
+  /**
+   * Makes each subsequent preparation and start fail with the given probability, or with the
+   * image's own probability if that is higher. The default is 0.
+   */
   public void failStarts(double probability) {
     failures = probability;
   }
 
-  /** Lets everything take its usual course again. */
+  /** Reverses {@link #slowDown}, {@link #failStarts} and {@link #setHealthy}. */
   public void recoverFromFaults() {
     extraDelay = Duration.ZERO;
     failures = 0;
     containers.values().forEach(container -> container.setHealthy(true));
   }
 
-  /** Has {@code listener} told of every start of a task. */
+  /** Sets the listener that is called whenever a task starts. */
   void onStart(Consumer<SimulatedContainer> listener) {
     starts = listener;
   }
@@ -168,36 +179,41 @@ public final class SimulatedRuntime implements Runtime {
     starts.accept(task);
   }
 
-  /** The secrets and configs that a task can read now; empty if it is not here. */
+  /**
+   * Returns the secrets and configs that a task can currently read, or an empty list if the task
+   * does not exist here.
+   */
   public List<TaskFile> files(TaskId task) {
     SimulatedContainer container = containers.get(task);
     return container == null ? List.of() : container.files();
   }
 
-  /** The variables of a task; empty if it is not here. */
+  /**
+   * Returns the environment variables of a task, or an empty map if the task does not exist here.
+   */
   public Map<String, String> env(TaskId task) {
     SimulatedContainer container = containers.get(task);
     return container == null ? Map.of() : container.context().env();
   }
 
-  /** Whether a task runs here. */
+  /** Returns whether a task is running in this runtime. */
   public boolean isRunning(TaskId task) {
     SimulatedContainer container = containers.get(task);
     return container != null && container.isRunning();
   }
 
-  /** Whether a task is here, and has not come to listen on its declared ports. */
+  /** Returns whether a task exists here but has not yet begun to listen on its declared ports. */
   boolean isSilent(TaskId task) {
     SimulatedContainer container = containers.get(task);
     return container != null && !container.hasListened();
   }
 
-  /** Whether a task was created here and not removed. */
+  /** Returns whether a task was created here and has not been removed. */
   boolean has(TaskId task) {
     return containers.containsKey(task);
   }
 
-  /** The tasks that run, in order of creation. */
+  /** Returns the running tasks, in order of creation. */
   public List<TaskId> runningTasks() {
     return containers.values().stream()
         .filter(SimulatedContainer::isRunning)
@@ -205,7 +221,10 @@ public final class SimulatedRuntime implements Runtime {
         .toList();
   }
 
-  /** What a step takes that would take {@code usual}; null stands for no time. */
+  /**
+   * Returns {@code usual} plus the extra delay set by {@link #slowDown}. Null means no delay, both
+   * in the argument and in the result.
+   */
   @Nullable Duration stretched(@Nullable Duration usual) {
     if (extraDelay.isZero()) {
       return usual;
@@ -213,17 +232,16 @@ public final class SimulatedRuntime implements Runtime {
     return usual == null ? extraDelay : usual.plus(extraDelay);
   }
 
-  /** How many tasks run. */
+  /** Returns the number of running tasks. */
   public int running() {
     return (int) containers.values().stream().filter(SimulatedContainer::isRunning).count();
   }
 
-  /** The tasks that were created and not removed, in order of creation. */
+  /** Returns the tasks that were created and have not been removed, in order of creation. */
   public List<TaskId> tasks() {
     return List.copyOf(containers.keySet());
   }
 
-  /** Whether the power is off. */
   boolean isPoweredOff() {
     return poweredOff;
   }
@@ -232,7 +250,10 @@ public final class SimulatedRuntime implements Runtime {
     return loop;
   }
 
-  /** Whether a step fails this time that does so with the given probability. */
+  /**
+   * Decides at random whether a preparation or start fails. Uses the higher of the given
+   * probability and the one set by {@link #failStarts}.
+   */
   boolean happens(double probability) {
     double either = Math.max(probability, failures);
     return either > 0 && chance.withProbability(either);
@@ -242,7 +263,10 @@ public final class SimulatedRuntime implements Runtime {
     containers.remove(container.task(), container);
   }
 
-  /** Removes all tasks, on the loop. Any thread. */
+  /**
+   * Removes all tasks asynchronously on the runtime's loop. This method may be called from any
+   * thread.
+   */
   @Override
   public void close() {
     loop.execute(
@@ -252,7 +276,12 @@ public final class SimulatedRuntime implements Runtime {
         });
   }
 
-  /** Has a task keep so many cores busy from now on, whatever {@link SimulatedImage#CPU} says. */
+  /**
+   * Sets how many CPU cores a task keeps busy from now on, overriding {@link SimulatedImage#CPU}.
+   * Does nothing if the task does not exist here.
+   *
+   * @throws IllegalArgumentException if {@code cores} is negative or NaN
+   */
   public void setCpu(TaskId task, double cores) {
     if (!(cores >= 0)) {
       throw new IllegalArgumentException("cores must be 0 or more, but is " + cores);

@@ -13,52 +13,67 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts simulated swarms through a {@link Scenario}: sets up the swarm, lets the story happen, ends
- * all faults, and waits until the swarm is what its specs say.
+ * Runs a {@link Scenario} on simulated swarms. Each run starts a swarm, applies the scenario's
+ * steps, ends all faults, and waits until the swarm matches its specs.
  *
- * <p>The same scenario and seed give the same run. Thread-safe.
+ * <p>The same scenario and seed always produce the same run. This class is thread-safe.
  */
 public final class Simulation {
-  /** Virtual time that a swarm has to become what its specs say once all faults have ceased. */
+  /** The virtual time within which a swarm must match its specs after all faults have ended. */
   static final Duration TIME_TO_SETTLE = Duration.ofMinutes(30);
 
   private static final Duration QUIET = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  /** What happens at one moment in a swarm of eight nodes is far less. */
+  /**
+   * The limit on actions at a single virtual instant, which detects endless loops. A swarm of eight
+   * nodes needs far fewer.
+   */
   private static final int MAX_STEPS_PER_INSTANT = 200_000;
 
   private final SimulatedParts parts;
   private final Scenario scenario;
 
+  /**
+   * Creates a simulation of a scenario.
+   *
+   * @param parts the parts of the engine that live outside the core module
+   * @param scenario the scenario to run
+   */
   public Simulation(SimulatedParts parts, Scenario scenario) {
     this.parts = parts;
     this.scenario = scenario;
   }
 
   /**
-   * How a run came out.
+   * The result of one run.
    *
-   * @param seed from which it followed
-   * @param hash of its trace
-   * @param lines of its trace
-   * @param span virtual time that passed
-   * @param violation what did not hold; null if all did
+   * @param seed the seed of the run
+   * @param hash the SHA-256 hash of the run's trace
+   * @param lines the number of lines in the trace
+   * @param span the virtual time that the run took
+   * @param violation the violation that ended the run, or null if all invariants held
    */
   public record Outcome(
       long seed, String hash, long lines, Duration span, @Nullable InvariantViolation violation) {}
 
-  /** Runs the story that follows from a seed. */
+  /**
+   * Runs the scenario with the given seed. A violated invariant is returned in the outcome instead
+   * of being thrown.
+   */
   public Outcome run(long seed) {
     List<Plan.Step> steps = scenario.plan(seed).steps();
     return play(seed, steps, 200);
   }
 
   /**
-   * Finds the shortest story that still breaks the same invariant as the whole one.
+   * Minimizes a failed run and returns a report about it. The method repeats the run up to 300
+   * times with subsets of its steps, to find a small subset that still violates the same invariant.
    *
-   * @param failed the outcome of {@link #run}
-   * @return text for people: what broke, the story, its trace, and how to see it again
+   * @param failed an outcome of {@link #run} that has a violation
+   * @return a readable report with the violation, the necessary steps, the end of the trace and the
+   *     command that replays the run
+   * @throws NullPointerException if the outcome has no violation
    */
   public String explain(Outcome failed) {
     InvariantViolation whole = Objects.requireNonNull(failed.violation(), "the run was sound");
@@ -136,8 +151,8 @@ public final class Simulation {
   }
 
   /**
-   * Waits until the swarm is what its specs say. Users then look after the services that wait for
-   * them, so that nothing is left that does not run.
+   * Waits until the swarm matches its specs and checks all invariants. Services that cannot recover
+   * without a user are then fixed, and must converge too.
    */
   private static void settle(SimulatedCluster cluster) {
     converge(cluster, Settled::problems);
@@ -150,7 +165,8 @@ public final class Simulation {
       cluster.check();
     }
     List<String> wrong = inconsistencies(cluster);
-    if (!wrong.isEmpty()) { // components are ahead of the state while a commit is on its way
+    // The reconcilers are ahead of the committed state while a commit is in flight, so check again.
+    if (!wrong.isEmpty()) {
       cluster.pass(Duration.ofMillis(100));
       wrong = inconsistencies(cluster);
     }
@@ -181,7 +197,10 @@ public final class Simulation {
     }
   }
 
-  /** Asks for what users want of nodes again, which may have been lost with a leader. */
+  /**
+   * Requests that every paused or drained node becomes active. The scenario's own request for that
+   * may have been lost with a leader.
+   */
   private static void activateNodes(SimulatedCluster cluster) {
     for (String machine : cluster.machines()) {
       Node node = cluster.view().node(cluster.node(machine));

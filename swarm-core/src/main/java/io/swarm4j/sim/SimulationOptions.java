@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** What a simulated swarm consists of, and what it follows from. Immutable. */
+/**
+ * The configuration of a simulated swarm, including its size, its images and its seed. Instances
+ * are immutable.
+ */
 public final class SimulationOptions {
-  /** Changes of one entry of a replicated log, as Docker has it. */
+  /** The default number of changes at which a log entry is full. Docker uses the same limit. */
   public static final int DEFAULT_ENTRY_SIZE = 200;
 
   private static final int DEFAULT_KEPT_TRACE = 200;
@@ -39,7 +42,7 @@ public final class SimulationOptions {
     this.supervised = from.supervised;
   }
 
-  /** Starts to describe a swarm of one manager that follows from seed 1. */
+  /** Returns a builder for a swarm that by default has one manager, no workers and seed 1. */
   public static Builder of(SimulatedParts parts) {
     return new Builder(parts);
   }
@@ -48,16 +51,17 @@ public final class SimulationOptions {
     return parts;
   }
 
+  /** Returns the seed that determines all random choices of the simulation. */
   public long seed() {
     return seed;
   }
 
-  /** m1, m2, …. */
+  /** Returns the names of the initial managers: m1, m2, and so on. */
   public List<String> managerNames() {
     return names("m", managers);
   }
 
-  /** w1, w2, …. */
+  /** Returns the names of the initial workers: w1, w2, and so on. */
   public List<String> workerNames() {
     return names("w", workers);
   }
@@ -90,7 +94,7 @@ public final class SimulationOptions {
     return supervised;
   }
 
-  /** Describes a simulated swarm. Not thread-safe. */
+  /** Builds {@link SimulationOptions}. This class is not thread-safe. */
   public static final class Builder {
     private final SimulatedParts parts;
     private long seed = 1;
@@ -107,64 +111,76 @@ public final class SimulationOptions {
       this.parts = parts;
     }
 
-    /** From which all chance follows. */
+    /** Sets the seed that determines all random choices of the simulation. The default is 1. */
     public Builder seed(long newSeed) {
       seed = newSeed;
       return this;
     }
 
-    /** Number of managers, m1, m2, …; they run tasks, too. */
+    /**
+     * Sets the number of managers, which are named m1, m2, and so on. Managers also run tasks. The
+     * default is 1.
+     */
     public Builder managers(int count) {
       managers = count;
       return this;
     }
 
-    /** Number of workers, w1, w2, …. */
+    /** Sets the number of workers, which are named w1, w2, and so on. The default is 0. */
     public Builder workers(int count) {
       workers = count;
       return this;
     }
 
-    /** Settings of the swarm. */
+    /** Sets the settings of the swarm. The default is {@link ClusterSpec#DEFAULT}. */
     public Builder cluster(ClusterSpec spec) {
       cluster = spec;
       return this;
     }
 
-    /** How tasks of an image behave; all others do everything at once and run for ever. */
+    /**
+     * Sets how the tasks of an image behave. A name without a tag matches all tags. Other images
+     * behave like {@link SimulatedImage#INSTANT}.
+     */
     public Builder image(String image, SimulatedImage behaviour) {
       images.put(image, behaviour);
       return this;
     }
 
-    /** What each node says that it has. */
+    /** Sets the resources that each node reports. The default is 4 CPUs and 16 GiB of memory. */
     public Builder nodeResources(Resources resources) {
       nodeResources = resources;
       return this;
     }
 
-    /** Changes from which an entry of the log is full. */
+    /**
+     * Sets the number of changes at which a log entry is full. The default is {@value
+     * SimulationOptions#DEFAULT_ENTRY_SIZE}.
+     */
     public Builder fullEntrySize(int changes) {
       fullEntrySize = changes;
       return this;
     }
 
-    /** Newest lines of the trace that are kept. */
+    /** Sets how many of the most recent trace lines are kept in memory. The default is 200. */
     public Builder keptTrace(int lines) {
       keptTrace = lines;
       return this;
     }
 
-    /** Whether invariants are checked after each step; by default true. */
+    /**
+     * Sets whether the invariants are checked automatically at each commit. The default is true.
+     */
     public Builder supervised(boolean checked) {
       supervised = checked;
       return this;
     }
 
     /**
-     * The description.
+     * Returns the options.
      *
-     * @throws io.swarm4j.model.InvalidSpecException if it makes no sense
+     * @throws io.swarm4j.model.InvalidSpecException if there is no manager, if the entry size is
+     *     less than 1, or if the number of workers or trace lines is negative
      */
     public SimulationOptions build() {
       Check.of("SimulationOptions")

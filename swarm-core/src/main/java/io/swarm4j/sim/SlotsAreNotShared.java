@@ -30,16 +30,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A slot has one task that shall live; with start-first updates, one of each spec version. Beside
- * it may be one that is to take over from it: that runs only where the update order says so.
+ * Checks that a slot has at most one live task, or one per spec version with start-first updates.
+ * The slot may also hold a successor that is waiting to take over. The successor may run next to
+ * the old task only if the update order is start-first.
  *
- * <p>A task is let go only when those before it in the slot have ended, are unreachable, or were
- * given their grace period and a minute to end.
+ * <p>A task may be allowed to start only when the earlier tasks in its slot have terminated or are
+ * unreachable, or when their grace period plus one minute has passed.
  */
 final class SlotsAreNotShared implements Invariant {
   private static final Duration TIME_TO_END = Duration.ofMinutes(1);
 
-  /** What clocks of several managers may differ by, and rounding. */
+  /** The tolerance for rounding and for differences between the clocks of managers. */
   private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
   private final Map<TaskId, Instant> toldToEnd = new HashMap<>();
@@ -99,7 +100,10 @@ final class SlotsAreNotShared implements Invariant {
     }
   }
 
-  /** Where a new task joins one that lives on, it is to take over from that. */
+  /**
+   * Checks that a new task which joins a live task in its slot is marked as that task's successor,
+   * and that it starts first only if the update policy says so.
+   */
   private static void checkBeside(Commit commit, Task fresh, Consumer<String> breach) {
     Service service = commit.after().service(fresh.serviceId());
     if (service == null) {
@@ -133,8 +137,9 @@ final class SlotsAreNotShared implements Invariant {
   }
 
   /**
-   * Whether a task takes its slot. One that is to take over does not yet. One that is cut off and
-   * shall be kept has a stand-in, and what a run of a job has done leaves room for another run.
+   * Returns whether a task counts as occupying its slot. A successor that is still waiting to take
+   * over does not count. Neither does a task on a lost node, which may have a temporary
+   * replacement, nor a terminated task of a job, which leaves the slot free for another run.
    */
   private static boolean lives(List<Task> slot, Task task) {
     return task.isDesiredAlive()
@@ -153,7 +158,7 @@ final class SlotsAreNotShared implements Invariant {
     Takeover takeover = free.takeover();
     boolean stopsFirst = takeover != null && !takeover.startsFirst();
     if (!stopsFirst && slot.stream().filter(Task::isDesiredAlive).count() > 1) {
-      return; // a start-first update, which the other rule watches
+      return; // This is a start-first update, which checkSlot covers.
     }
     for (Task other : Takeovers.predecessors(slot, free)) {
       if (stopsFirst && !other.state().isTerminal() && !outOfReach.contains(other.id())) {

@@ -23,14 +23,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that requires its volume is placed where its slot has left the data, however long ago.
- * This remembers by itself where tasks ran; of the stored volumes it only notes their release.
+ * Checks that a task which requires its volume is placed on the node where its slot left the data,
+ * however long ago that was. The invariant keeps its own record of where tasks ran. It uses the
+ * stored volumes only to learn when a volume is released.
  */
 final class SlotsReturnToTheirData implements Invariant {
-  /** Slots of jobs from this number on have no claims of their own. */
+  /**
+   * The slot number from which slots are not checked. Slots of a job from this number on get no
+   * claim of their own on a volume.
+   */
   private static final int MAX_SLOTS = 1_000;
 
-  /** Where a slot last ran alone, and all nodes to which it has been sent since. */
+  /**
+   * For each volume of a slot, the node on which the slot last ran as a single task, and all nodes
+   * to which the slot has been assigned since.
+   */
   private final Map<Data, Set<NodeId>> places = new HashMap<>();
 
   private record Data(String scope, String service, SlotKey slot, String volume) {}
@@ -91,7 +98,10 @@ final class SlotsReturnToTheirData implements Invariant {
     }
   }
 
-  /** A service that is not there yet has no other policy. */
+  /**
+   * Returns whether a service's move policy requires its tasks to run where their data is. Returns
+   * true for null, because a service that did not exist yet had no other policy.
+   */
   private static boolean requires(@Nullable Service service) {
     return service == null
         || MovePolicy.orDefault(service.spec().labels()).localData()
@@ -117,7 +127,7 @@ final class SlotsReturnToTheirData implements Invariant {
     return Objects.requireNonNull(task.nodeId());
   }
 
-  /** Only volumes whose name is the same for all tasks of a slot. */
+  /** Returns the node-local volumes of a task whose name is the same for all tasks of its slot. */
   private static List<Data> dataOf(State state, Task task) {
     if (!(task.slot() instanceof SlotKey.Numbered slot) || slot.number() >= MAX_SLOTS) {
       return List.of();
@@ -130,7 +140,7 @@ final class SlotsReturnToTheirData implements Invariant {
         .toList();
   }
 
-  /** Where data was left cannot be told from one state. */
+  /** Does nothing, because a single state does not show where a slot left its data. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -6,7 +6,10 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
 import java.util.function.Consumer;
 
-/** A task never goes back, never moves to another node, and never changes its slot. */
+/**
+ * Checks that the state and the desired state of a task never move backward, and that a terminal
+ * state never changes. The task's node, slot and spec version must also stay the same.
+ */
 final class StatesOnlyMoveForward implements Invariant {
 
   @Override
@@ -33,7 +36,7 @@ final class StatesOnlyMoveForward implements Invariant {
     }
   }
 
-  /** One state alone has no direction. */
+  /** Does nothing, because this invariant compares consecutive states. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

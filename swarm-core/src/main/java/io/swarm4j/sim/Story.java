@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** A generator of random steps for a scenario's plan. */
+/** The base class of the generators that add a scenario's random steps to a {@link Plan}. */
 abstract class Story {
   final Plan plan;
   final Chance chance;
 
-  /** When the step that is being written happens. */
+  /** The time at which the next generated step happens. */
   Duration at = Duration.ZERO;
 
   Story(Plan plan, Chance chance) {

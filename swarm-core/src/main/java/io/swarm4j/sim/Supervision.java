@@ -20,17 +20,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches a simulated swarm: writes its trace, compares its replicas, looks at what reaches its
- * nodes, and puts every commit to its invariants.
+ * Observes a simulated swarm and checks its invariants. It records each commit in the trace,
+ * verifies that all replicas commit the same changes, and inspects the assignments that reach the
+ * nodes. The first violation is thrown at the end of the current step of virtual time.
  */
 final class Supervision {
-  /** Commits that are remembered, for replicas that come to them later. */
+  /**
+   * The number of recent commits that are kept for comparison with replicas that apply them later.
+   */
   private static final int REMEMBERED = 4_096;
 
   private final SimulatedCluster cluster;
   private final boolean enabled;
   private final List<Invariant> invariants = new ArrayList<>();
-  private final @Nullable Commit[] remembered = new Commit[REMEMBERED]; // by revision, as a ring
+  // This is a ring buffer indexed by revision.
+  private final @Nullable Commit[] remembered = new Commit[REMEMBERED];
   private final Set<TaskId> started = new HashSet<>();
 
   private final FencingInvariants fencing = new FencingInvariants(this::breach);
@@ -49,7 +53,10 @@ final class Supervision {
     invariants.addAll(options.parts().invariants());
   }
 
-  /** Changes were given up on purpose: only the fences are expected to hold across that. */
+  /**
+   * Resets the invariants after a backup was restored. A restore discards changes on purpose, so
+   * only the fencing invariants keep their history.
+   */
   void restored(View state) {
     newest = state.revision();
     started.clear();
@@ -59,7 +66,7 @@ final class Supervision {
     invariants.addAll(cluster.options().parts().invariants());
   }
 
-  /** The components of a manager, none of which may fail. */
+  /** Wraps a manager's reconcilers so that any exception they throw is reported as a violation. */
   List<Reconciler> watched(List<Reconciler> components) {
     return components.stream()
         .<Reconciler>map(
@@ -67,7 +74,7 @@ final class Supervision {
         .toList();
   }
 
-  /** Watches a manager in one of its lives. */
+  /** Starts to observe the commits and leadership changes of a newly started manager. */
   void follow(String machine, Manager manager) {
     manager
         .store()
@@ -97,8 +104,8 @@ final class Supervision {
       remembered[(int) (newest % REMEMBERED)] = commit;
       commit.changes().forEach(change -> cluster.note(line(commit, change)));
       if (enabled) {
-        // Invariants measure durations, so they get the true time, whatever the leader's clock
-        // says.
+        // Invariants measure durations, so give them the true time instead of the leader's possibly
+        // skewed clock.
         Commit timed =
             new Commit(
                 commit.revision(),
@@ -121,7 +128,10 @@ final class Supervision {
     }
   }
 
-  /** A revision is the same on every replica. */
+  /**
+   * Checks that a replica commits the same changes at a revision as the first manager that
+   * committed it.
+   */
   private void compare(String machine, Commit commit) {
     Commit first = remembered[(int) (commit.revision() % REMEMBERED)];
     if (first != null
@@ -170,7 +180,7 @@ final class Supervision {
     return line.append(change.after() == null ? " deleted" : "").toString();
   }
 
-  /** Looks at assignments right before a node acts on them. */
+  /** Checks assignments that have arrived at a machine, just before its agent acts on them. */
   void arriving(SimulatedMachine machine, ToNode.Assignments message) {
     message.updates().stream()
         .map(assignment -> cluster.view().task(assignment.task().id()))
@@ -181,14 +191,20 @@ final class Supervision {
     }
   }
 
-  /** A node has its first session since it was started. */
+  /**
+   * Checks the convergence of all services when an agent has opened its first session after a
+   * start.
+   */
   void registered() {
     if (enabled && cluster.leader() != null) {
       claims.checkAll(cluster.view());
     }
   }
 
-  /** A runtime starts a task. */
+  /**
+   * Records the start of a task in the trace. Checks that the task has not started before, and that
+   * no other task holds its fenced slot.
+   */
   void starting(String machine, SimulatedContainer container) {
     TaskId task = container.task();
     cluster.note("task " + task + " starts on " + machine);
@@ -205,8 +221,8 @@ final class Supervision {
   }
 
   /**
-   * A machine loses power. What it had started without anybody's knowledge it may start again,
-   * since nothing of it is left.
+   * Handles the power loss of a machine. Tasks whose start had not been committed may start again,
+   * because nothing of their first start remains.
    */
   void losesPower(SimulatedMachine machine) {
     State state = cluster.view();
@@ -218,7 +234,7 @@ final class Supervision {
     }
   }
 
-  /** The engine's process on a machine dies, and its tasks run on. */
+  /** Records that a machine's agent was killed or paused while its tasks keep running. */
   void losesAgent(SimulatedMachine machine) {
     fencing.unguarded(machine.runtime.tasks());
   }
@@ -229,7 +245,9 @@ final class Supervision {
     }
   }
 
-  /** What is told of a breach that is found now. */
+  /**
+   * Creates a violation with the swarm's seed, the current virtual time and the end of the trace.
+   */
   InvariantViolation violation(String invariant, String text) {
     return new InvariantViolation(
         invariant,
@@ -239,7 +257,7 @@ final class Supervision {
         cluster.trace().newest());
   }
 
-  /** Ends the run if something was found. */
+  /** Throws the recorded violation, if there is one. */
   void afterStep() {
     InvariantViolation found = violation;
     if (found != null) {
@@ -256,7 +274,7 @@ final class Supervision {
     afterStep();
   }
 
-  /** Reports that something did not come true in time. */
+  /** Records a violation and throws immediately, instead of at the end of the current step. */
   void missed(String invariant, String text) {
     breach(invariant, text);
     afterStep();

@@ -25,9 +25,10 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Tenants deploy, scale, release and run jobs with no regard for their quotas, which the operator
- * changes meanwhile. No admission warns them, so the scheduler's gate alone keeps the bound. In the
- * end the quotas are lifted, and all that has waited must run.
+ * Generates the steps of the {@code tenants} scenario. Tenants deploy, scale, release and run jobs
+ * regardless of their quotas, while the operator changes the quotas. The requests bypass admission,
+ * so only the scheduler's quota gate enforces the limits. At the end the quotas are lifted, and all
+ * waiting tasks must run.
  */
 final class TenantsStory extends Story {
   private static final List<String> MACHINES =
@@ -54,11 +55,15 @@ final class TenantsStory extends Story {
       plan.at(at, "check who waits", TenantsStory::checkWaits);
     }
     plan.at(at.plusSeconds(10), "lift the quotas", TenantsStory::liftQuotas);
-    // An earlier change of a quota may have waited for a leader until after that.
+    // An earlier quota change may have waited for a leader and been applied after the quotas were
+    // lifted.
     plan.at(at.plusSeconds(120), "lift the quotas again", TenantsStory::liftQuotas);
   }
 
-  /** Asks until it is done, because a request can be lost with a leader. */
+  /**
+   * Removes the quotas of all scopes. Retries until the request succeeds, because it can be lost
+   * with a leader.
+   */
   private static void liftQuotas(SimulatedCluster cluster) {
     cluster
         .requests()

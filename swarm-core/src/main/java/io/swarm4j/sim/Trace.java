@@ -9,10 +9,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What happened in a simulated swarm, line by line; the same seed gives the same bytes, and so the
- * same hash, on every machine.
+ * The event log of a simulated swarm, with one line per event. The same seed produces the same
+ * lines, and therefore the same hash, on every machine.
  *
- * <p>All lines go into the hash; only the newest are kept. Not thread-safe.
+ * <p>The hash covers all lines, but only the most recent lines are kept in memory. This class is
+ * not thread-safe.
  */
 public final class Trace {
   private static final int PIECE = 16 * 1024;
@@ -23,7 +24,7 @@ public final class Trace {
   private final int kept;
   private long count;
 
-  /** An empty trace that keeps its newest {@code kept} lines. */
+  /** Creates an empty trace that keeps its most recent {@code kept} lines. */
   Trace(int kept) {
     this.kept = kept;
     try {
@@ -60,17 +61,17 @@ public final class Trace {
     undigested.setLength(0);
   }
 
-  /** How many lines there were. */
+  /** Returns the total number of lines, including those that are no longer kept. */
   public long count() {
     return count;
   }
 
-  /** The newest lines, oldest first. */
+  /** Returns the most recent lines, oldest first. By default up to 200 lines are kept. */
   public List<String> newest() {
     return List.copyOf(newest);
   }
 
-  /** SHA-256 over all lines so far, in hexadecimal. */
+  /** Returns the SHA-256 hash of all lines so far, in hexadecimal. */
   public String hash() {
     digestRest();
     try {

@@ -17,8 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients send transactions to any manager, and repeat them at others, while managers fail in the
- * middle of them. A controller on each manager keeps services at what the records say.
+ * Generates the steps of the {@code transactions} scenario. Clients send transactions to random
+ * managers and repeat them at other managers, while managers fail in the middle of them. A
+ * controller on each manager keeps the services in line with the stored records.
  */
 final class TransactionsStory extends Story {
   private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
@@ -31,7 +32,10 @@ final class TransactionsStory extends Story {
 
   private int requests;
 
-  /** A plan is played again on a new swarm when it is shrunk. */
+  /**
+   * The state of the current run. It is replaced when the plan is replayed on a new swarm during
+   * minimization.
+   */
   private @Nullable Run run;
 
   private TransactionsStory(Plan plan, Chance chance) {
@@ -96,7 +100,7 @@ final class TransactionsStory extends Story {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very swarm
+  @SuppressWarnings("ReferenceEquality") // The run belongs to one specific swarm instance.
   private Run on(SimulatedCluster cluster) {
     if (run == null || run.cluster != cluster) {
       run = new Run(cluster);
@@ -105,7 +109,10 @@ final class TransactionsStory extends Story {
     return run;
   }
 
-  /** The programs beside the managers of one swarm, and what they have told their clients. */
+  /**
+   * Runs one application next to each manager of a swarm, and records which transactions were
+   * confirmed to clients.
+   */
   private static final class Run {
     private final SimulatedCluster cluster;
     private final SimulatedPlatform.@Nullable Factory factory;
@@ -118,7 +125,10 @@ final class TransactionsStory extends Story {
       this.factory = cluster.options().parts() instanceof SimulatedPlatform.Factory f ? f : null;
     }
 
-    /** Starts and ends programs with their managers. */
+    /**
+     * Starts an application for each newly started manager, closes those whose manager has stopped,
+     * and checks the records. Repeats every second.
+     */
     void poll() {
       if (finished || factory == null) {
         return;

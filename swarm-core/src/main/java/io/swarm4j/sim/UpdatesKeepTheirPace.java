@@ -22,16 +22,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A roll-out replaces no more slots at a time than its policy allows, and none while it is paused.
+ * Checks that a roll-out replaces no more slots at a time than its parallelism allows, and starts
+ * no replacement while it is paused.
  *
- * <p>A slot is being replaced from when its old task, which runs, is told to end, or its new one is
- * put beside it, until the new one runs, ends, is wanted no more or has no place. Those that it has
- * begun with continue when the policy changes, and do not count.
+ * <p>A replacement begins when the slot's running old task is told to stop, or when the new task is
+ * created next to it. It ends when the new task runs, terminates, is no longer wanted or cannot be
+ * scheduled. Replacements that began under an earlier spec version may continue and do not count.
  */
 final class UpdatesKeepTheirPace implements Invariant {
   private final Map<ServiceId, Pace> paces = new HashMap<>();
 
-  /** The slots of one service that are being replaced under one version of its spec. */
+  /** Tracks the slots of one service that are being replaced under one spec version. */
   private static final class Pace {
     private final long version;
     private final Map<SlotKey, TaskId> busy = new HashMap<>();
@@ -86,7 +87,10 @@ final class UpdatesKeepTheirPace implements Invariant {
     return pace;
   }
 
-  /** The new task of a slot whose replacement begins with this change; null if none does. */
+  /**
+   * Returns the new task of the slot whose replacement begins with this change, or null if the
+   * change begins no replacement.
+   */
   private static @Nullable Task begins(Commit commit, Service service, Change change, Task task) {
     if (service.spec().mode().isJob() || service.isRemoved()) {
       return null;
@@ -96,7 +100,8 @@ final class UpdatesKeepTheirPace implements Invariant {
     if (task.takeover() != null && task.takeover().isMove()) {
       return null;
     }
-    if (before == null) { // in the place of none, rather than of one that has failed
+    // A new task counts only if it is an additional task, not if it replaces one that has failed.
+    if (before == null) {
       boolean joins = living(state, task) > living(commit.before(), task);
       return joins && hasOld(state, service, task) ? task : null;
     }
@@ -109,7 +114,10 @@ final class UpdatesKeepTheirPace implements Invariant {
     return retired ? underWay(state, service, task.slot()) : null;
   }
 
-  /** Whether there is one to be replaced; what stands in for one out of reach is no step. */
+  /**
+   * Returns whether the slot of a new task has a running, outdated task to replace. Tasks on lost
+   * nodes are ignored, because a temporary replacement for such a task is not a step of the update.
+   */
   private static boolean hasOld(State state, Service service, Task fresh) {
     return state.tasksIn(service.id(), fresh.slot()).stream()
         .filter(other -> !(other.status().reason() instanceof Reason.NodeLost))
@@ -160,7 +168,7 @@ final class UpdatesKeepTheirPace implements Invariant {
     }
   }
 
-  /** How fast something goes can not be told from one state. */
+  /** Does nothing, because a single state does not show the pace of a roll-out. */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -27,13 +27,17 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * What users ask of a simulated swarm. A request that can not be fulfilled, because what it names
- * is not there or there is no leader, is noted in the trace and has no other effect.
+ * Submits the requests of simulated users to a swarm. Each method returns immediately, and the
+ * request takes effect as virtual time passes.
+ *
+ * <p>Every request is recorded in the trace. A request that cannot be fulfilled, for example
+ * because its object does not exist or there is no leader, has no other effect and throws no
+ * exception.
  */
 public final class Users {
   private Users() {}
 
-  /** Creates a service. */
+  /** Creates a service, unless one with the same name exists. */
   public static void create(SimulatedCluster cluster, ServiceSpec spec) {
     request(
         cluster,
@@ -46,7 +50,7 @@ public final class Users {
         });
   }
 
-  /** Changes the spec of a service. */
+  /** Applies a change to the spec of a service. */
   public static void update(
       SimulatedCluster cluster, String name, UnaryOperator<ServiceSpec> change) {
     request(
@@ -70,7 +74,7 @@ public final class Users {
     }
   }
 
-  /** Creates a secret, or another version of it. */
+  /** Creates a secret, or a new version of it if the secret exists. */
   public static void secret(SimulatedCluster cluster, String name, String text) {
     request(
         cluster,
@@ -82,7 +86,7 @@ public final class Users {
         });
   }
 
-  /** Creates a config, or another version of it. */
+  /** Creates a config, or a new version of it if the config exists. */
   public static void config(SimulatedCluster cluster, String name, String text) {
     request(
         cluster,
@@ -94,7 +98,7 @@ public final class Users {
         });
   }
 
-  /** Removes a secret with all its versions, unless a service needs one of them. */
+  /** Removes a secret with all its versions, unless a service still needs one of them. */
   public static void removeSecret(SimulatedCluster cluster, String name) {
     request(
         cluster,
@@ -116,7 +120,7 @@ public final class Users {
             || reference.target().equals(secret.spec().name() + "@" + secret.version()));
   }
 
-  /** Starts a run of a job, unless an active one excludes it. */
+  /** Starts a run of a job, unless the job's active runs do not allow another one. */
   public static void run(SimulatedCluster cluster, String name) {
     request(
         cluster,
@@ -129,7 +133,7 @@ public final class Users {
         });
   }
 
-  /** Puts the spec before the current one in force again, if there is one. */
+  /** Rolls a service back to its previous spec, if it has one. */
   public static void rollback(SimulatedCluster cluster, String name) {
     request(
         cluster,
@@ -143,12 +147,12 @@ public final class Users {
         });
   }
 
-  /** Promotes the release that a service holds. */
+  /** Promotes the held release of a service. */
   static void promote(SimulatedCluster cluster, String name) {
     decide(cluster, "promote", name, ServiceWrites::promote);
   }
 
-  /** Aborts the release that a service holds. */
+  /** Aborts the held release of a service. */
   static void abort(SimulatedCluster cluster, String name) {
     decide(cluster, "abort", name, ServiceWrites::abort);
   }
@@ -182,7 +186,7 @@ public final class Users {
         });
   }
 
-  /** Releases the volumes of a machine that no task uses. */
+  /** Releases the volumes on a machine that no task uses. */
   static void releaseVolumes(SimulatedCluster cluster, String machine) {
     request(
         cluster,
@@ -194,7 +198,7 @@ public final class Users {
                 .forEach(volume -> VolumeCatalog.release(tx, volume)));
   }
 
-  /** Changes what operators want of a node. */
+  /** Applies a change to the spec of a machine's node, such as its availability or labels. */
   public static void node(
       SimulatedCluster cluster, String machine, UnaryOperator<NodeSpec> change) {
     if (!cluster.machines().contains(machine)) {
@@ -211,7 +215,10 @@ public final class Users {
         });
   }
 
-  /** Has running tasks spread evenly again, unless that is in progress already. */
+  /**
+   * Starts to rebalance the running tasks across the nodes, unless a rebalancing is already in
+   * progress.
+   */
   public static void rebalance(SimulatedCluster cluster) {
     request(
         cluster,
@@ -224,7 +231,7 @@ public final class Users {
         });
   }
 
-  /** Makes a machine a manager or a worker; the last manager stays one. */
+  /** Promotes a machine to manager or demotes it to worker. The last manager is not demoted. */
   public static void role(SimulatedCluster cluster, String machine, NodeRole role) {
     if (!cluster.machines().contains(machine)) {
       return;

@@ -21,28 +21,36 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tells whether a node is sure to take a task of a service, without asking the scheduler. For a
- * spec with demands that are not looked at here, no node is.
+ * Decides, independently of the scheduler, whether some node certainly has room for a task of a
+ * service. The check is conservative. It finds no node for a spec with requirements that it does
+ * not model, such as platforms or topology limits.
  */
 record Vacancies(State state, Service service) {
 
-  /** Whether the node is up and active, and satisfies the constraints. */
+  /**
+   * Returns whether a node is ready and active, and satisfies the service's placement constraints.
+   */
   boolean takes(Node node) {
     return node.status().state() == NodeState.READY
         && node.spec().availability() == Availability.ACTIVE
         && service.spec().task().placement().allows(node);
   }
 
-  /** Whether some node would take a task that waits. */
+  /** Returns whether some node certainly has room for a pending task. */
   boolean existFor(Task task) {
     NodeId bound = task.nodeId();
-    boolean byData = // then the policy decides, not the node that the task has
+    // For a task with local data, the data policy selects the node, even if the task already has
+    // one.
+    boolean byData =
         LocalData.isKept(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
     SlotKey slot = bound == null || byData ? task.slot() : new SlotKey.OnNode(bound);
     return exist(slot, state.specOf(task), Set.of());
   }
 
-  /** Whether some node would take the successor of a task once that has ended. */
+  /**
+   * Returns whether some node will certainly have room for a task's successor after the task has
+   * stopped.
+   */
   boolean existAfter(Task old) {
     return exist(old.slot(), service.spec(), Set.of(old.id()));
   }
@@ -67,7 +75,10 @@ record Vacancies(State state, Service service) {
         && spec.container().mounts().stream().allMatch(Mount::isLocalData);
   }
 
-  /** Whether the slot is bound to no other node, by its service's mode or by its data. */
+  /**
+   * Returns whether a slot may use the node. A slot is bound to one node if its service is global
+   * or requires its local data.
+   */
   private boolean isOpenTo(SlotKey slot, ServiceSpec spec, NodeId node) {
     if (slot instanceof SlotKey.OnNode on) {
       return on.node().equals(node);
@@ -77,7 +88,10 @@ record Vacancies(State state, Service service) {
     return home == null || home.equals(node);
   }
 
-  /** Whether a task is there that was to get the room of another: it may have that by now. */
+  /**
+   * Returns whether a task on the node is waiting to inherit another task's capacity. That capacity
+   * may appear free although it is already promised.
+   */
   private boolean changesHands(NodeId node) {
     return state.tasksOn(node).stream()
         .anyMatch(task -> task.isDesiredAlive() && task.waitsForRoom());
@@ -96,7 +110,10 @@ record Vacancies(State state, Service service) {
         && there.stream().noneMatch(this::shuns);
   }
 
-  /** Whether another service stays apart from this one, by its spec or that of any of its tasks. */
+  /**
+   * Returns whether another service has a required anti-affinity to this service, in its current
+   * spec or in the spec of any task that has not terminated.
+   */
   private boolean shuns(Service other) {
     return Stream.concat(
             Stream.of(other.spec()),

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Services with data in volumes, some of them shared, are scaled to zero, removed, created again
- * and given other policies, while nodes are drained or lost and volumes are released.
+ * Generates the steps of the {@code volumes} scenario. Services with data in volumes, some of them
+ * shared, are scaled to zero, removed, recreated and given other data policies. Meanwhile nodes are
+ * drained or lost, and volumes are released.
  */
 final class VolumesStory extends Story {
   private static final List<String> NODES = List.of("w1", "w2", "w3", "w4", "w5");
@@ -45,7 +46,11 @@ final class VolumesStory extends Story {
     plan.at(at.plus(TO_RECOVER), "look for tasks that still wait", VolumesStory::requireFreed);
   }
 
-  /** Checked before the simulation makes all nodes active, which would free them, too. */
+  /**
+   * Checks that no task still waits for a node although its service no longer requires its volume.
+   * This must run before the simulation activates all nodes, which would unblock such tasks and
+   * hide the defect.
+   */
   private static void requireFreed(SimulatedCluster cluster) {
     View view = cluster.view();
     for (Service service : view.services()) {

@@ -4,26 +4,29 @@ import io.swarm4j.store.View;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A manager's seat in the replicated log, with the disk that outlives its process. */
+/**
+ * A voting member of the simulated replicated log, including the disk that outlives the manager's
+ * process.
+ */
 final class Voter {
   final String name;
 
-  /** The log of the process that runs now; null while none does. */
+  /** The log of the manager's current process, or null while the manager is not running. */
   @Nullable SimulatedLog log;
 
-  /** Number of entries that it has applied. */
+  /** The number of log items that this voter has applied. */
   long applied;
 
-  /** The newest term that it has come to in the log. */
+  /** The latest term that this voter has reached in the log. */
   long term;
 
-  /** The state that its disk holds while it is down. */
+  /** The state on this voter's disk, from which its manager restarts. */
   View kept = View.EMPTY;
 
   Duration diskDelay = Duration.ZERO;
   boolean diskFull;
 
-  /** Its process still sends and answers heartbeats. */
+  /** Whether the disk completes no writes. The process still sends and answers heartbeats. */
   boolean diskHangs;
 
   boolean pumping;
@@ -32,17 +35,17 @@ final class Voter {
     this.name = name;
   }
 
-  /** Whether it can take part in decisions. */
+  /** Returns whether this voter's manager is running and its disk is not full. */
   boolean isFit() {
     return log != null && !diskFull;
   }
 
-  /** Whether it can store an entry or a vote. */
+  /** Returns whether this voter can write an entry or a vote to its disk. */
   boolean canWrite() {
     return isFit() && !diskHangs;
   }
 
-  /** Whether a write takes longer than that. */
+  /** Returns whether a write to this voter's disk takes longer than the timeout. */
   boolean isStalledFor(Duration timeout) {
     return diskHangs || diskDelay.compareTo(timeout) > 0;
   }

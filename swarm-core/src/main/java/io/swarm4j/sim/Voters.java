@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which machines have a say in the replicated log, and whom each of them can reach. */
+/**
+ * The voting members of the simulated replicated log. The class computes which voters can form a
+ * majority, given the state of the network and of their disks.
+ */
 final class Voters {
   private final SimulatedNetwork network;
   private final Map<String, Voter> byName = new LinkedHashMap<>();
@@ -19,7 +22,7 @@ final class Voters {
     founders.forEach(this::enter);
   }
 
-  /** Gives a machine a say, with nothing on its disk yet. */
+  /** Adds a machine as a voter with an empty disk. */
   void enter(String name) {
     byName.put(name, new Voter(name));
   }
@@ -28,7 +31,7 @@ final class Voters {
     byName.remove(voter.name, voter);
   }
 
-  /** The voter of that name; null if the machine has no say. */
+  /** Returns the voter with the given name, or null if the machine is not a voter. */
   @Nullable Voter named(String name) {
     return byName.get(name);
   }
@@ -45,28 +48,40 @@ final class Voters {
     return byName.size() / 2 + 1;
   }
 
-  /** Those that could decide together with one, that one included if it is fit. */
+  /**
+   * Counts the operational voters that the given voter can reach, including itself if it is
+   * operational.
+   */
   private long inReach(Voter from) {
     return byName.values().stream()
         .filter(v -> v.isFit() && network.connects(from.name, v.name))
         .count();
   }
 
-  /** Whether a voter could lead: it is fit, and a majority is in its reach. */
+  /**
+   * Returns whether a voter could be the leader, that is, whether it is operational and can reach a
+   * majority.
+   */
   boolean canLead(Voter candidate) {
     return candidate.isFit()
         && Objects.requireNonNull(candidate.log).isOpen()
         && inReach(candidate) >= majority();
   }
 
-  /** Those that can be elected: each vote is written to a disk first. */
+  /**
+   * Returns the voters that can win an election. The candidate and a reachable majority must be
+   * able to write, because each vote is first stored on disk.
+   */
   List<Voter> candidates() {
     return byName.values().stream()
         .filter(v -> canLead(v) && v.canWrite() && writersInReach(v).count() >= majority())
         .toList();
   }
 
-  /** Whether a leader's disk is stalled, and those of a majority in its reach are not. */
+  /**
+   * Returns whether the leader's disk is stalled while a reachable majority of voters have
+   * responsive disks.
+   */
   boolean isOvertaken(Voter leader, Duration timeout) {
     return leader.isStalledFor(timeout)
         && writersInReach(leader).filter(v -> !v.isStalledFor(timeout)).count() >= majority();
@@ -77,8 +92,8 @@ final class Voters {
   }
 
   /**
-   * Why the others could decide nothing without a voter, as the leader sees it; empty if they
-   * could.
+   * Returns why the remaining voters would have no quorum after a voter is removed, or an empty
+   * string if the leader could still reach a majority of them.
    */
   String obstacleToRemoval(Voter leader, Voter leaving) {
     int left = byName.size() - 1;

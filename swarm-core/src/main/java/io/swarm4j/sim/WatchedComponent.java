@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A component of a manager whose failures are told: the manager would only log them, and start all
- * components afresh.
+ * Wraps a reconciler and reports its exceptions as invariant violations. Without the wrapper, the
+ * manager would only log the exception and restart all reconcilers.
  */
 record WatchedComponent(Reconciler component, Consumer<String> breach) implements Reconciler {
 

@@ -15,11 +15,11 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * What must hold of an assignment right before a node acts on it: it is meant for that node, with
- * no secret or config that the task's spec does not refer to, and a task that it ends gets no new
- * connection any more.
+ * Checks each assignment just before a node acts on it. The assignment must be meant for that node,
+ * and must carry only secrets and configs that the task's spec refers to. A task that it stops must
+ * no longer receive new connections.
  *
- * @param breach hears which rule does not hold, and why
+ * @param breach receives the name of each violated invariant and a description of the violation
  */
 record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
   private static final String NOT_FOR_IT = "no assignment reaches a node that must not see it";
@@ -49,8 +49,9 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
   }
 
   /**
-   * The committed state decides what a task may read, and not what the message says of its spec; a
-   * message that was long on its way may bring a version that is no longer the latest.
+   * Checks that a task may receive a secret or config. The check uses the task's spec in the
+   * committed state instead of trusting the spec in the message. An older version is acceptable,
+   * because the message may have been delayed.
    */
   private void mustBeWanted(
       State whole, SimulatedMachine machine, Assignment assignment, TaskFile file) {
@@ -85,7 +86,10 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
         .anyMatch(reference -> PayloadsAreVersioned.mayMean(state, reference, version));
   }
 
-  /** Whether the content is that of the version, if that is still kept. */
+  /**
+   * Returns whether a file has the same content as the stored version. Returns true if that version
+   * is no longer stored.
+   */
   private static boolean isAsStored(State state, PayloadVersion version, TaskFile file) {
     Stream<? extends VersionedPayload> all =
         version.secret() ? state.secrets().stream() : state.configs().stream();

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * What users do with jobs, secrets and configs, beside all else: jobs that run once, on request or
- * by a schedule, and some of which fail; secrets and configs that get new versions and are removed.
+ * Generates the steps of the {@code workloads} scenario, which adds jobs, secrets and configs to
+ * random operations on services and random faults. Jobs run once, on request or on a schedule, and
+ * some of them fail. Secrets and configs get new versions, and secrets are removed.
  */
 final class WorkloadStory extends Story {
   private static final List<String> SECRETS = List.of("token", "key", "password");
@@ -36,16 +37,18 @@ final class WorkloadStory extends Story {
   private final UnaryOperator<ServiceSpec> shape;
 
   /**
-   * Has nothing written yet.
+   * Creates a generator that adds its steps to the plan when {@link #write} is called.
    *
-   * @param shape has the last word on each service and job that is created
+   * @param shape makes final changes to the spec of each service and job that this class generates
    */
   WorkloadStory(Plan plan, Chance chance, UnaryOperator<ServiceSpec> shape) {
     super(plan, chance);
     this.shape = shape;
   }
 
-  /** How the images behave that only jobs use. */
+  /**
+   * Adds the images of the scenario's jobs. Tasks of "job" complete, and tasks of "broken" fail.
+   */
   static SimulationOptions.Builder images(SimulationOptions.Builder swarm) {
     return swarm
         .image("job", SimulatedImage.exits(Duration.ofSeconds(7), 0))
@@ -111,7 +114,7 @@ final class WorkloadStory extends Story {
   }
 
   private JobPolicy policy(ServiceMode mode) {
-    int overlaps = mode.isGlobal() ? 2 : 3; // runs of a global job cannot overlap
+    int overlaps = mode.isGlobal() ? 2 : 3; // Runs of a global job cannot overlap.
     JobPolicyBuilder policy = JobPolicyBuilder.builder().keepRuns(1 + chance.nextInt(3));
     switch (chance.nextInt(3)) {
       case 0 ->
@@ -122,7 +125,7 @@ final class WorkloadStory extends Story {
                   MissedRuns.values()[chance.nextInt(3)],
                   Concurrency.values()[chance.nextInt(overlaps)]));
       case 1 -> policy.onRequest(true);
-      default -> {} // at once
+      default -> {} // The job runs as soon as it is created.
     }
     if (chance.withProbability(0.3)) {
       policy.deadline(Duration.ofSeconds(10 + chance.nextInt(50)));
@@ -148,7 +151,10 @@ final class WorkloadStory extends Story {
     return spec.withTask(spec.task().withContainer(container));
   }
 
-  /** Half of them wait for a service with a lower number, so that there is no circle. */
+  /**
+   * Adds a dependency on another service in every second step. A service depends only on one with a
+   * lower number, so that there are no cycles.
+   */
   private static ServiceSpec withDependency(ServiceSpec spec, int step) {
     int own = spec.name().charAt(spec.name().length() - 1) - '0';
     if (own == 0 || step % 2 == 1) {
@@ -160,7 +166,10 @@ final class WorkloadStory extends Story {
     return spec.withTask(spec.task().withDependsOn(List.of(other)));
   }
 
-  /** What becomes of its tasks while their node is unreachable. */
+  /**
+   * Gives half of the specs a random disconnect policy, which determines what happens to their
+   * tasks while a node is unreachable.
+   */
   private ServiceSpec withDisconnect(ServiceSpec spec) {
     Duration after = Duration.ofSeconds(chance.nextInt(40));
     return switch (chance.nextInt(8)) {

@@ -1,9 +1,11 @@
 /**
- * The simulator: parts of a swarm that run on virtual time, fail on request, and forget nothing.
+ * The deterministic simulator, which runs the real engine on virtual time with simulated machines,
+ * tasks and network. It injects faults, checks invariants, and reproduces any run from its seed.
  *
- * <p>Tests start with {@code SimulatedSwarm} or {@code @SwarmTest}, and script their tasks with
- * {@link io.swarm4j.sim.SimulatedImage}. {@link io.swarm4j.sim.Simulation} runs whole scenarios
- * from a seed.
+ * <p>Tests start with {@code SimulatedSwarm} or {@code @SwarmTest}, and describe the behavior of
+ * their tasks with {@link io.swarm4j.sim.SimulatedImage}. {@link io.swarm4j.sim.Simulation} runs
+ * complete randomized scenarios. To understand the simulator itself, read {@link
+ * io.swarm4j.sim.SimulatedCluster} first.
  */
 @Experimental
 @NullMarked

@@ -12,13 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether the calls on one register can be put in an order that keeps real time and fits
- * its {@link Register specification}.
+ * Checks whether the history of calls on one register is linearizable. That is the case if some
+ * sequential order of the calls respects real time and satisfies the {@link Register
+ * specification}.
  *
- * <p>It follows the history from one return to the next, and keeps every configuration that is
- * still possible. A call takes effect as late as it can: when it or another call returns. A call
- * with an unknown outcome never returns, and may take effect at any of these moments, once. Of two
- * configurations that differ only in that one has used more such calls, that one is dropped.
+ * <p>The algorithm advances from one returning call to the next, and keeps every configuration that
+ * is still possible. A call takes effect as late as possible, namely when it or another call
+ * returns. A call with an unknown outcome never returns, and may take effect once at any of these
+ * moments. If two configurations differ only in that one has used additional unknown calls, that
+ * one is dropped.
  */
 final class Linearizability {
   private static final int CALLS_SHOWN = 12;
@@ -26,8 +28,9 @@ final class Linearizability {
   /**
    * A call in the history.
    *
-   * @param began when, by a counter of events
-   * @param ended the same; counts only if the outcome is known
+   * @param began the value of the event counter when the call began
+   * @param ended the value of the event counter when the call returned, which is ignored if the
+   *     outcome is unknown
    */
   record Call(String client, Operation operation, Result result, long began, long ended) {
     boolean isUnknown() {
@@ -50,16 +53,16 @@ final class Linearizability {
   }
 
   /**
-   * What the calls so far may have led to.
+   * A state of the register that the calls so far may have produced.
    *
-   * @param early calls that have taken effect and have not returned yet
+   * @param early the calls that have taken effect but have not returned yet
    */
   private record Position(Register state, BitSet early) {}
 
   /**
-   * A position and how it was reached.
+   * A possible position together with the unknown calls that were needed to reach it.
    *
-   * @param used calls with an unknown outcome that have taken effect
+   * @param used the calls with an unknown outcome that have taken effect
    */
   private record Configuration(Position position, BitSet used) {}
 
@@ -69,7 +72,10 @@ final class Linearizability {
     this.calls = calls.stream().sorted(Comparator.comparingLong(Call::began)).toList();
   }
 
-  /** The first call that no order explains, with those around it; empty if there is none. */
+  /**
+   * Returns a description of the first call that no sequential order explains, together with the
+   * surrounding calls. Returns an empty result if the history is linearizable.
+   */
   static Optional<String> violation(List<Call> calls) {
     return new Linearizability(calls).check();
   }
@@ -148,11 +154,17 @@ final class Linearizability {
     return text.toString();
   }
 
-  /** Configurations of which none has used all the unknown calls of another at its position. */
+  /**
+   * A set of configurations without redundant members. A configuration is redundant if another one
+   * reaches the same position with a subset of its unknown calls.
+   */
   private static final class Frontier {
     private final Map<Position, List<BitSet>> used = new HashMap<>();
 
-    /** Returns whether it offers something new. */
+    /**
+     * Adds a configuration unless it is redundant, and removes those that it makes redundant.
+     * Returns whether it was added.
+     */
     boolean add(Configuration fresh) {
       List<BitSet> known = used.computeIfAbsent(fresh.position(), any -> new ArrayList<>());
       if (known.stream().anyMatch(other -> contains(fresh.used(), other))) {

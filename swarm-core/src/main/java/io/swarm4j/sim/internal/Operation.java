@@ -3,70 +3,84 @@ package io.swarm4j.sim.internal;
 import java.util.List;
 
 /**
- * One call of a client on a register: an object of the swarm that holds one of a few numbers.
+ * A client's call on a register in a linearizability test. A register is a swarm object, such as a
+ * service or a record, that stores a small number.
  *
- * @param name tells registers of one kind apart
- * @param value what it writes
- * @param seen for a compare-and-set, what the client has last seen of the register
+ * @param name distinguishes registers of the same kind
+ * @param value the value that the call writes
+ * @param seen the result that the client last saw for this register, which a compare-and-set
+ *     expects
  */
 public record Operation(Kind kind, String name, Type type, int value, Result seen) {
-  /** A register holds a number below this; one of two objects holds a bit in each. */
+  /**
+   * The number of distinct values that a register can hold. A register that consists of two objects
+   * stores one bit in each.
+   */
   public static final int VALUES = 4;
 
   /** The value of a register that does not exist. */
   public static final int ABSENT = -1;
 
-  /** What a register is made of. */
+  /** The kind of swarm object that backs a register. */
   public enum Kind {
     RECORD(Type.PUT, Type.PUT, Type.COMPARE_AND_SET, Type.REMOVE),
-    /** Two records, which transactions write together. */
+    /** Two records that a transaction writes together. */
     TRANSACTION(Type.PUT, Type.INCREMENT, Type.SET, Type.REMOVE),
     SERVICE(Type.PUT, Type.CREATE, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET, Type.REMOVE),
-    /** A label of a node; it holds 0 until it is written. */
+    /** A label of a node. Its value is 0 until it is first written. */
     NODE(Type.SET, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET),
-    /** Two services, which a deployment writes together. */
+    /** Two services that a stack deployment writes together. */
     STACK(Type.PUT, Type.PUT, Type.PUT, Type.SET, Type.SET, Type.REMOVE),
     SCOPE(Type.CREATE, Type.SET, Type.SET, Type.REMOVE);
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    @SuppressWarnings("ImmutableEnumChecker") // The list comes from List.of and is immutable.
     private final List<Type> writes;
 
     Kind(Type... writes) {
       this.writes = List.of(writes);
     }
 
-    /** The writes that it has, each as often as it is to be drawn. */
+    /**
+     * Returns the write operations that this kind supports. An operation that is listed several
+     * times is chosen proportionally more often.
+     */
     List<Type> writes() {
       return writes;
     }
   }
 
-  /** What is done to a register. */
+  /** The operation that a call performs on a register. */
   public enum Type {
     READ,
-    /** Writes whether it exists or not. */
+    /** Writes the value, and creates the register if it does not exist. */
     PUT,
-    /** Is refused if it exists. */
+    /** Creates the register, and is rejected if it already exists. */
     CREATE,
-    /** Is refused unless it exists. Of two objects, it writes the low bit only. */
+    /**
+     * Writes the value, and is rejected if the register does not exist. In a register of two
+     * objects it writes only the low bit.
+     */
     SET,
-    /** The same with the next value, so that it shows if it takes effect twice. */
+    /**
+     * Adds one to the value, modulo {@link Operation#VALUES}, which reveals a call that takes
+     * effect twice. It is rejected if the register does not exist.
+     */
     INCREMENT,
     COMPARE_AND_SET,
     REMOVE
   }
 
   /**
-   * What a call has told its client.
+   * The result that a call returned to its client.
    *
-   * @param value of the register after the call
-   * @param version of that value; 0 if the call tells none
+   * @param value the value of the register after the call
+   * @param version the version of that value, or 0 if the call reports none
    */
   public record Result(Status status, int value, long version) {
     public static final Result REFUSED = new Result(Status.REFUSED, ABSENT, 0);
     public static final Result UNKNOWN = new Result(Status.UNKNOWN, ABSENT, 0);
 
-    /** Of a call that tells neither value nor version. */
+    /** The result of a successful call that reports neither a value nor a version. */
     public static final Result DONE = new Result(Status.DONE, ABSENT, 0);
 
     public static Result of(int value, long version) {
@@ -81,16 +95,16 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
     }
   }
 
-  /** How a call has ended. */
+  /** The outcome of a call. */
   public enum Status {
     VALUE,
     DONE,
     REFUSED,
-    /** It may take effect at any later time, or never. */
+    /** The outcome is unknown. The call may take effect at any later time, or never. */
     UNKNOWN
   }
 
-  /** Names the register. */
+  /** Returns the name of the register, qualified by its kind. */
   String register() {
     return kind + " " + name;
   }

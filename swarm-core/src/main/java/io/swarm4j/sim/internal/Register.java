@@ -9,18 +9,21 @@ import io.swarm4j.sim.internal.Operation.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential specification of a register, as one state of it. Versions never fall, and another
- * value has a higher one.
+ * One state of a register, with the sequential specification that determines the next state.
+ * Versions never decrease, and a change of the value increases the version.
  *
- * @param version the highest that a client was told
- * @param writtenSince whether it has changed since then, so that its version is higher
+ * @param version the highest version that a client has seen
+ * @param writtenSince whether the register has changed since then, so that its actual version is
+ *     higher
  */
 record Register(int value, long version, boolean writtenSince) {
   static Register initial(Kind kind) {
     return new Register(kind == Kind.NODE ? 0 : ABSENT, 0, true);
   }
 
-  /** The state after a call; null if the call cannot have this result in this state. */
+  /**
+   * Returns the state after a call, or null if the call cannot have the given result in this state.
+   */
   @Nullable Register after(Operation call, Result result) {
     if (result.status() == Status.REFUSED) {
       return mayRefuse(call) ? this : null;
@@ -29,7 +32,7 @@ record Register(int value, long version, boolean writtenSince) {
       return null;
     }
     int next = next(call);
-    // Only clients write a record, and each of their writes gives it a version.
+    // Only clients write records, and each such write creates a new version.
     boolean ofRecord = call.kind() == Kind.RECORD;
     boolean written = writtenSince || next != value || (ofRecord && call.type() != Type.READ);
     if (result.status() == Status.VALUE && result.value() != next) {
@@ -62,7 +65,7 @@ record Register(int value, long version, boolean writtenSince) {
       case SET, INCREMENT -> value != ABSENT;
       case COMPARE_AND_SET ->
           value == call.seen().value() && call.seen().version() >= version + (writtenSince ? 1 : 0);
-      // The removal of a stack or scope can be repeated while it is under way.
+      // The removal of a stack or scope can be repeated while it is in progress.
       case REMOVE -> value != ABSENT || call.kind() != Kind.SERVICE;
     };
   }
@@ -70,10 +73,11 @@ record Register(int value, long version, boolean writtenSince) {
   private boolean mayRefuse(Operation call) {
     return switch (call.type()) {
       case READ, PUT -> false;
-      // The name of a removed scope stays taken for a while.
+      // The name of a removed scope stays in use for a while.
       case CREATE -> value != ABSENT || call.kind() == Kind.SCOPE;
       case SET, INCREMENT, REMOVE -> value == ABSENT;
-      // The engine writes other objects, too.
+      // The engine itself writes objects other than records, so their version can change at any
+      // time.
       case COMPARE_AND_SET ->
           call.kind() != Kind.RECORD || writtenSince || call.seen().version() != version;
     };

@@ -6,20 +6,26 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CompletionStage;
 
-/** Carries out the calls of a {@link Workload} through the API of one manager. */
+/** Performs the calls of a {@link Workload} through the API of one manager. */
 public interface RegisterClient extends AutoCloseable {
-  /** The parts of a simulation implement it if they know the API, which the core does not. */
+  /**
+   * Creates clients. The core module does not know the public API, so the simulation's {@code
+   * SimulatedParts} implements this interface if it does.
+   */
   interface Factory {
     /**
-     * A client of a simulated manager.
+     * Creates a client of a simulated manager.
      *
-     * @param node host name of the node whose labels are registers
+     * @param node the host name of the node whose labels serve as registers
      */
     RegisterClient connect(
         Time time, Manager manager, Forwarder forwarder, ReadBarrier reads, String node);
   }
 
-  /** Fails only for an error that this call must never get. */
+  /**
+   * Performs a call. Rejections and unknown outcomes are returned as results, and the stage fails
+   * only for an error that the call must never produce.
+   */
   CompletionStage<Operation.Result> perform(Operation operation);
 
   @Override

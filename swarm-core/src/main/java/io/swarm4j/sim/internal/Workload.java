@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Draws the calls of clients that overwrite a few registers, records their history, and checks it.
- * Thread-safe.
+ * Generates random calls of clients on a few registers, records their history, and checks that it
+ * is linearizable. This class is thread-safe.
  */
 public final class Workload {
   /**
-   * After so many calls, new registers take over. A call with an unknown outcome can excuse a wrong
-   * value at any later time, so a long history proves less than several short ones.
+   * The number of calls after which the workload switches to new registers. A call with an unknown
+   * outcome can explain a wrong value at any later time, so one long history proves less than
+   * several short ones.
    */
   private static final int CALLS_PER_GENERATION = 400;
 
@@ -32,23 +33,27 @@ public final class Workload {
   private final Chance chance;
   private final Map<Long, Call> calls = new LinkedHashMap<>();
 
-  /** What each client was last told of each register. */
+  /** The last value and version that each client saw for each register. */
   private final Map<String, Result> seen = new HashMap<>();
 
   private Kind kind;
   private long events;
 
-  /** A call that has begun. */
+  /** A call that has begun, to be passed to {@link Workload#end} with its result. */
   public record Invocation(long id, String client, Operation operation) {}
 
-  /** On registers of these kinds. */
+  /** Creates a workload on registers of the given kinds. */
   public Workload(List<Kind> kinds, Chance chance) {
     this.kinds = List.copyOf(kinds);
     this.chance = chance;
     this.kind = kinds.get(0);
   }
 
-  /** Draws a client's next call, which begins now. */
+  /**
+   * Generates a client's next call and records that it begins now.
+   *
+   * @param mayWrite whether the call may be a write instead of a read
+   */
   public synchronized Invocation begin(String client, boolean mayWrite) {
     if (!chance.withProbability(SAME_REGISTER)) {
       kind = any(kinds);
@@ -59,7 +64,8 @@ public final class Workload {
     if (type == Type.COMPARE_AND_SET && last.version() == 0) {
       type = Type.READ;
     }
-    // What a client has seen last is what its manager is likely to have, if that one lags.
+    // Often rewrite the value that the client saw last. A lagging manager probably still has that
+    // value.
     boolean repeats = last.value() != Operation.ABSENT && chance.withProbability(REPEATS);
     int value = repeats ? last.value() : chance.nextInt(Operation.VALUES);
     Operation operation = new Operation(kind, name, type, value, last);
@@ -72,7 +78,10 @@ public final class Workload {
     return all.get(chance.nextInt(all.size()));
   }
 
-  /** Notes how a call has ended; one that never does has an unknown outcome. */
+  /**
+   * Records the result of a call. A call for which this method is never invoked has an unknown
+   * outcome.
+   */
   public synchronized void end(Invocation invocation, Result result) {
     Operation operation = invocation.operation();
     String client = invocation.client();
@@ -82,7 +91,10 @@ public final class Workload {
     }
   }
 
-  /** For each register whose history is not linearizable, the calls that show it. */
+  /**
+   * Returns a description of the offending calls for each register whose history is not
+   * linearizable.
+   */
   public synchronized List<String> violations() {
     Map<String, List<Call>> byRegister = new TreeMap<>();
     for (Call call : calls.values()) {
@@ -95,12 +107,15 @@ public final class Workload {
         .toList();
   }
 
-  /** The whole history, a call to a line. */
+  /** Returns the complete history, with one line per call. */
   public synchronized List<String> history() {
     return calls.values().stream().map(call -> call.operation().register() + " " + call).toList();
   }
 
-  /** How many calls have ended in a way; those that have not ended are unknown. */
+  /**
+   * Returns the number of calls with the given outcome. Calls that have not returned count as
+   * {@code UNKNOWN}.
+   */
   public synchronized long count(Status status) {
     return calls.values().stream().filter(call -> call.result().status() == status).count();
   }

@@ -1,6 +1,7 @@
 /**
- * <strong>Not API.</strong> A workload of reads and writes, and the check that its history is
- * linearizable; for simulated swarms and for processes.
+ * <strong>Not API.</strong> Generates concurrent reads and writes, and checks that their history is
+ * linearizable. The check is used both on simulated swarms and on real processes. Start reading at
+ * {@link io.swarm4j.sim.internal.Workload}.
  */
 @NullMarked
 package io.swarm4j.sim.internal;
