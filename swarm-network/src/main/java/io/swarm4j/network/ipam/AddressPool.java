@@ -17,20 +17,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of one subnet, each with at most one holder.
+ * Allocates the addresses of one subnet, each to at most one holder, such as a task.
  *
- * <p>Addresses are given out in ascending order; one that was freed comes to the end of a queue
- * that is drawn from only when no fresh address is left, so that a peer that still remembers the
- * last holder has the longest possible time to forget it. Every operation takes constant time,
- * however full the pool is. At most the first 16,777,216 addresses of a range are given out
- * unasked; others can be reserved.
+ * <p>Unused addresses are allocated in ascending order. A released address joins the end of a queue
+ * that is used only when no unused address is left. This gives peers that still remember the
+ * previous holder as much time as possible to forget it.
  *
- * <p>Mutable and not thread-safe.
+ * <p>The pool keeps the holders and the queue in arrays, so allocating and releasing take constant
+ * time however full the pool is. In return, its memory grows with the highest address used so far.
+ * At most the first 16,777,216 addresses of a range are allocated automatically, but the others can
+ * be reserved.
+ *
+ * <p>This class is mutable and not thread-safe. The allocator uses it on the leader's control loop.
  */
 public final class AddressPool {
   private static final int WINDOW = 1 << 24;
 
-  /** A restored address further ahead than this does not make all before it count as used. */
+  /**
+   * The maximum distance by which {@link #restore} advances {@link #fresh}. An address further
+   * ahead is recorded separately, so that the addresses before it still count as unused.
+   */
   private static final int MAX_GAP = 1 << 16;
 
   private static final int NONE = -1;
@@ -42,18 +48,27 @@ public final class AddressPool {
   private final long total;
   private final Set<Ip> never = new HashSet<>();
 
-  /** Holders of addresses that are not below {@link #fresh}. */
+  /**
+   * The holders of the addresses that the array {@code holders} does not cover, such as reserved
+   * addresses at or beyond {@link #fresh}.
+   */
   private final Map<Ip, Id> apart = new HashMap<>();
 
   private final Map<Ip, ServiceId> reservations = new HashMap<>();
 
-  /** Holders by offset, for those below {@link #fresh}. */
+  /** The holder of each address whose offset is below {@link #fresh}, indexed by offset. */
   private @Nullable Id[] holders = new Id[16];
 
-  /** For those that are free, the next and the previous one in the queue, side by side. */
+  /**
+   * The doubly linked queue of released addresses. For each offset, the array has the offset of the
+   * next entry, followed by the offset of the previous entry.
+   */
   private int[] links = new int[32];
 
-  /** When those in the queue may be given out, in milliseconds; empty where that is at once. */
+  /**
+   * The time in epoch milliseconds at which each queued address may be reused, indexed by offset.
+   * The array stays empty if there is no cool-down.
+   */
   private long[] coolUntil = new long[0];
 
   private int fresh;
@@ -61,12 +76,18 @@ public final class AddressPool {
   private int tail = NONE;
   private long held;
 
-  /** All addresses free; those that are freed are given out again when no other is left. */
+  /**
+   * Creates a pool with all addresses free. Released addresses are reused without delay, but only
+   * when no unused address is left.
+   */
   public AddressPool(IpPool pool) {
     this(pool, CoolDown.NONE);
   }
 
-  /** All addresses free; those that are freed have to cool down. */
+  /**
+   * Creates a pool with all addresses free. A released address is reused only after the given
+   * cool-down.
+   */
   public AddressPool(IpPool pool, CoolDown coolDown) {
     this.coolDown = coolDown;
     subnet = Ranges.aligned(pool.subnet());
@@ -75,46 +96,55 @@ public final class AddressPool {
     window = (int) Math.min(range.size(), WINDOW);
     never.add(subnet.first());
     if (Ranges.isV4(subnet)) {
-      never.add(Ranges.last(subnet)); // broadcast
+      never.add(Ranges.last(subnet)); // Exclude the broadcast address.
     }
     never.add(gateway(pool));
     never.addAll(pool.reserved().values());
     total = window - never.stream().filter(ip -> isInWindow(Ranges.offset(base, ip))).count();
   }
 
-  /** The gateway of a pool: the one asked for, else the first usable address. */
+  /**
+   * Returns the gateway address of a pool, which is the configured gateway or else the first usable
+   * address of the subnet.
+   */
   public static Ip gateway(IpPool pool) {
     Ip asked = pool.gateway();
     return asked == null ? pool.subnet().first().plus(1) : asked;
   }
 
-  /** The range that addresses are of. */
+  /** Returns the subnet of this pool. */
   public Subnet subnet() {
     return subnet;
   }
 
-  /** How many addresses the pool gives out unasked. */
+  /** Returns the number of addresses that the pool can allocate automatically. */
   public long total() {
     return total;
   }
 
-  /** How many of those have a holder. */
+  /**
+   * Returns how many of the {@linkplain #total automatically allocatable addresses} currently have
+   * a holder.
+   */
   public long held() {
     return held;
   }
 
-  /** Whether {@code ip} can have a holder: inside, and not kept for the network itself. */
+  /**
+   * Returns whether {@code ip} can have a holder. It must lie in the subnet, and must not be the
+   * network, broadcast or gateway address, or an address that the pool's configuration excludes.
+   */
   public boolean isUsable(Ip ip) {
     return subnet.contains(ip) && !never.contains(ip);
   }
 
-  /** Who holds {@code ip}; null if it is free or not usable. */
+  /** Returns the holder of {@code ip}, or null if the address is free or not usable. */
   public @Nullable Id holder(Ip ip) {
     long offset = Ranges.offset(base, ip);
     return isOpened(offset) ? holders[(int) offset] : apart.get(ip);
   }
 
-  /** All addresses that have a holder, in ascending order. */
+  /** Returns all allocated addresses with their holders, in ascending order. */
   public SortedMap<Ip, Id> holders() {
     SortedMap<Ip, Id> all = new TreeMap<>(apart);
     for (int offset = 0; offset < fresh; offset++) {
@@ -127,8 +157,9 @@ public final class AddressPool {
   }
 
   /**
-   * How long it is until a freed address has cooled down; zero or less if one has, null if there is
-   * none. Of no interest as long as there are fresh ones.
+   * Returns the time until the next released address finishes its cool-down. The result is zero or
+   * negative if the address can be reused now, and null if no address has been released. It matters
+   * only when no unused address is left.
    */
   public @Nullable Duration untilNext() {
     if (head == NONE) {
@@ -137,7 +168,10 @@ public final class AddressPool {
     return head < coolUntil.length ? coolDown.until(coolUntil[head]) : Duration.ZERO;
   }
 
-  /** Gives the next address to {@code holder}; null if none is free and has cooled down. */
+  /**
+   * Allocates the next address to {@code holder}. Returns null if all addresses are in use or still
+   * cooling down.
+   */
   public @Nullable Ip allocate(Id holder) {
     while (fresh < window) {
       int offset = fresh;
@@ -157,10 +191,10 @@ public final class AddressPool {
   }
 
   /**
-   * Takes note that {@code holder} has {@code ip}, which it was given in a previous incarnation of
-   * this pool.
+   * Records that {@code holder} already owns {@code ip}. This is used to rebuild a pool from stored
+   * allocations.
    *
-   * @return false if another holder has it, or it cannot be given out
+   * @return false if another holder owns the address, or the address is not usable
    */
   public boolean restore(Ip ip, Id holder) {
     long offset = Ranges.offset(base, ip);
@@ -192,11 +226,11 @@ public final class AddressPool {
   }
 
   /**
-   * Sets {@code ip} aside for the tasks of a service, which {@link #take} it one after the other.
-   * It is held by the service while it is not held by one of them.
+   * Reserves {@code ip} for the tasks of a service, which {@link #take} the address one after
+   * another. The service itself holds the address whenever none of its tasks does.
    *
-   * @param own tells the service's tasks, one of which may hold the address already
-   * @return false if another holder has it, or it cannot be given out
+   * @param own tests whether an id is a task of the service, which may already hold the address
+   * @return false if another holder owns or has reserved the address, or the address is not usable
    */
   public boolean reserve(Ip ip, ServiceId service, Predicate<Id> own) {
     ServiceId reserved = reservations.get(ip);
@@ -211,7 +245,10 @@ public final class AddressPool {
     return false;
   }
 
-  /** Ends a reservation; a task that has the address keeps it. */
+  /**
+   * Cancels a service's reservation of an address. A task that currently holds the address keeps
+   * it.
+   */
   public void unreserve(Ip ip, ServiceId service) {
     if (reservations.remove(ip, service) && service.equals(holder(ip))) {
       free(ip);
@@ -219,9 +256,9 @@ public final class AddressPool {
   }
 
   /**
-   * Passes a reserved address to a task.
+   * Passes an address that a service has reserved to one of its tasks.
    *
-   * @return false if it is not reserved for the service, or another task has it
+   * @return false if the address is not reserved for the service, or another task holds it
    */
   public boolean take(Ip ip, ServiceId service, Id task) {
     Id present = holder(ip);
@@ -233,9 +270,10 @@ public final class AddressPool {
   }
 
   /**
-   * Takes {@code ip} back.
+   * Releases {@code ip}. A reserved address returns to its service, and any other address becomes
+   * free.
    *
-   * @return false if {@code holder} does not have it, in which case nothing happens
+   * @return false if {@code holder} does not own the address, in which case nothing changes
    */
   public boolean release(Ip ip, Id holder) {
     Id present = holder(ip);
@@ -251,7 +289,10 @@ public final class AddressPool {
     return true;
   }
 
-  /** As {@link #release}, for an address that was never used: it need not cool down. */
+  /**
+   * Releases an address that was allocated but never used. Unlike with {@link #release}, the
+   * address needs no cool-down and goes to the front of the queue.
+   */
   public void giveBack(Ip ip, Id holder) {
     if (release(ip, holder) && holder(ip) == null && isOpened(Ranges.offset(base, ip))) {
       int offset = (int) Ranges.offset(base, ip);
@@ -291,7 +332,7 @@ public final class AddressPool {
     }
   }
 
-  /** Moves the border of fresh addresses by one; whether the one that it passed is free. */
+  /** Advances {@link #fresh} by one address, and returns whether that address is free. */
   private boolean openNext() {
     int offset = fresh++;
     if (offset == holders.length) {
@@ -332,7 +373,10 @@ public final class AddressPool {
     tail = offset;
   }
 
-  /** The links of head and tail that lead out of the queue are never read. */
+  /**
+   * Removes an address from the queue of released addresses. The outward links of the head and the
+   * tail are not cleared, because their values are never used.
+   */
   private void unlink(int offset) {
     int behind = links[2 * offset];
     int before = links[2 * offset + 1];

@@ -5,26 +5,31 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
- * How long an address that was freed is not reused, so that a peer that still remembers its last
- * holder has forgotten it.
+ * The time for which a released address stays unused, so that peers can forget its previous holder.
  *
- * @param length the time; zero for none
- * @param clock tells the current time
+ * @param length the length of the cool-down; zero for none
+ * @param clock supplies the current time
  */
 public record CoolDown(Duration length, Supplier<Instant> clock) {
-  /** Freed addresses are given out again at once, though after all others. */
+  /**
+   * No cool-down. A released address can be reused immediately, although unused addresses are still
+   * preferred.
+   */
   public static final CoolDown NONE = new CoolDown(Duration.ZERO, () -> Instant.EPOCH);
 
   boolean isNone() {
     return length.isZero();
   }
 
-  /** When an address that is freed now may be given out again, in milliseconds since the epoch. */
+  /**
+   * Returns the time at which an address that is released now may be reused, in milliseconds since
+   * the epoch.
+   */
   long endsAt() {
     return clock.get().plus(length).toEpochMilli();
   }
 
-  /** How long it is until then. */
+  /** Returns the time from now until {@code endsAt}, which is in milliseconds since the epoch. */
   Duration until(long endsAt) {
     return Duration.ofMillis(endsAt - clock.get().toEpochMilli());
   }

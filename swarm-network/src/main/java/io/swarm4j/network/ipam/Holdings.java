@@ -19,16 +19,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who holds which address, as the stored objects say: tasks until they have ended, services until
- * they are removed and have no tasks left, nodes while they are members.
+ * A snapshot of the owners of all addresses, derived from the stored objects. A task owns its
+ * addresses until it terminates, a service until it is removed and has no tasks left, and a node
+ * while it is a member.
  *
- * <p>A snapshot, computed in time proportional to the number of tasks; any manager can answer it.
+ * <p>Any manager can compute the snapshot, in time proportional to the number of tasks.
  *
- * @param addresses holders by network and address; more than one holder is a defect
+ * @param addresses the owners by network and address; more than one owner for an address indicates
+ *     a bug
  */
 public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
 
-  /** What is held in {@code state}. */
+  /** Returns the owners of all addresses in {@code state}. */
   public static Holdings of(State state) {
     Holdings holdings = new Holdings(new TreeMap<>());
     for (Service service : state.services()) {
@@ -53,26 +55,30 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
     return holdings;
   }
 
-  /** Whether a service still has what it was given. */
+  /**
+   * Returns whether a service still owns its ports and addresses, which it does until it is removed
+   * and has no tasks left.
+   */
   public static boolean isHolder(State state, Service service) {
     return !service.isRemoved() || !state.slotsOf(service.id()).isEmpty();
   }
 
   /**
-   * Whether a task still has what it was given: it has not ended, and was not given up before it
-   * got a node, in which case no agent would ever report its end.
+   * Returns whether a task still owns its addresses. A task loses them when it terminates, or when
+   * it is told to stop before it has a node, because no agent would ever report that task's
+   * termination.
    */
   public static boolean isHolder(Task task) {
     return !task.state().isTerminal()
         && (task.isDesiredAlive() || !task.state().isBefore(TaskState.ASSIGNED));
   }
 
-  /** Holders of the addresses of one network, in ascending order of addresses. */
+  /** Returns the owners of the addresses of one network, in ascending order of address. */
   public SortedMap<Ip, List<Id>> of(NetworkId network) {
     return addresses.getOrDefault(network, new TreeMap<>());
   }
 
-  /** How full the pools of a network are. */
+  /** Returns the size and the number of allocated addresses of each pool of a network. */
   public List<PoolUsage> usage(Network network) {
     List<PoolUsage> usages = new ArrayList<>();
     for (IpPool pool : network.pools()) {

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads which subnets a Linux host has routes to, so that no network of the swarm takes one of
- * them.
+ * Parses the routing tables of a Linux host, so that the swarm's networks can avoid the subnets to
+ * which the host already has routes.
  */
 public final class HostRoutes {
   private static final int DESTINATION = 1;
@@ -19,7 +19,10 @@ public final class HostRoutes {
   private static final int FLAGS = 3;
   private static final int HEX = 16;
 
-  /** Destination, its prefix, source and next hop, metric and counters, flags, interface. */
+  /**
+   * Matches a line of {@code /proc/net/ipv6_route}, and captures the two halves of the destination,
+   * its prefix length, the flags and the interface.
+   */
   private static final Pattern IPV6 =
       Pattern.compile(
           "(\\p{XDigit}{16})(\\p{XDigit}{16}) (\\p{XDigit}{2}) \\p{XDigit}{32} \\p{XDigit}{2}"
@@ -33,11 +36,11 @@ public final class HostRoutes {
   private HostRoutes() {}
 
   /**
-   * The destinations in the text of {@code /proc/net/route}; without the default route, and without
-   * lines that cannot be read.
+   * Returns the destinations of the active routes in the content of {@code /proc/net/route}. The
+   * default route and malformed lines are skipped.
    *
-   * @param ignored interfaces whose routes do not count, such as those that were made for networks
-   *     of the swarm itself
+   * @param ignored tests whether the routes of an interface are skipped, such as those of the
+   *     swarm's own bridges
    */
   public static List<Subnet> parse(String table, Predicate<String> ignored) {
     List<Subnet> routes = new ArrayList<>();
@@ -52,7 +55,7 @@ public final class HostRoutes {
             routes.add(new Subnet(Ip.v4(bits), Integer.bitCount(mask)));
           }
         } catch (NumberFormatException unreadable) {
-          // a line of another format than the kernel's
+          // Skip a line that does not have the kernel's format.
         }
       }
     }
@@ -60,8 +63,11 @@ public final class HostRoutes {
   }
 
   /**
-   * The same of the text of {@code /proc/net/ipv6_route}; also without what is of one link, of this
-   * host or for many at once.
+   * Returns the destinations of the active routes in the content of {@code /proc/net/ipv6_route}.
+   * The default route and link-local, multicast, local and reject routes are skipped.
+   *
+   * @param ignored tests whether the routes of an interface are skipped, such as those of the
+   *     swarm's own bridges
    */
   public static List<Subnet> parseIpv6(String table, Predicate<String> ignored) {
     List<Subnet> routes = new ArrayList<>();
@@ -82,7 +88,10 @@ public final class HostRoutes {
     return routes;
   }
 
-  /** {@code fe80::/10}, {@code ff00::/8}. */
+  /**
+   * Returns whether the destination is link-local ({@code fe80::/10}) or multicast ({@code
+   * ff00::/8}).
+   */
   private static boolean isSpecial(Ip destination) {
     return LINK.contains(destination) || MULTICAST.contains(destination);
   }

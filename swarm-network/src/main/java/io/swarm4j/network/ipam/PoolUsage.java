@@ -3,15 +3,15 @@ package io.swarm4j.network.ipam;
 import io.swarm4j.model.Subnet;
 
 /**
- * How full a pool of addresses is.
+ * The utilization of one address pool of a network.
  *
- * @param subnet its range
- * @param total addresses that it can give out
- * @param held those that have a holder
+ * @param subnet the subnet of the pool
+ * @param total the number of addresses that the pool can allocate
+ * @param held the number of addresses that are allocated
  */
 public record PoolUsage(Subnet subnet, long total, long held) {
 
-  /** Addresses that are left. */
+  /** Returns the number of addresses that are not allocated. */
   public long free() {
     return total - held;
   }

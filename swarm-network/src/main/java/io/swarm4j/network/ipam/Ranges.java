@@ -3,7 +3,7 @@ package io.swarm4j.network.ipam;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Subnet;
 
-/** Arithmetic on ranges of addresses, alike for IPv4 and IPv6. */
+/** Arithmetic on IPv4 and IPv6 address ranges. */
 final class Ranges {
   private Ranges() {}
 
@@ -11,12 +11,12 @@ final class Ranges {
     return subnet.address().isV4();
   }
 
-  /** The range without host bits. */
+  /** Returns the subnet with the host bits of its address cleared. */
   static Subnet aligned(Subnet subnet) {
     return new Subnet(subnet.first(), subnet.prefix());
   }
 
-  /** The highest address of a range. */
+  /** Returns the highest address of a subnet. */
   static Ip last(Subnet subnet) {
     int free = (isV4(subnet) ? 32 : 128) - subnet.prefix();
     Ip first = subnet.first();
@@ -26,14 +26,17 @@ final class Ranges {
   }
 
   /**
-   * The address that follows a range; it is of no known family, or zero, where the range is the
-   * last of its family.
+   * Returns the address that follows the highest address of a subnet. For the last subnet of an
+   * address family, the result lies outside that family or wraps around to zero.
    */
   static Ip after(Subnet subnet) {
     return last(subnet).plus(1);
   }
 
-  /** How far {@code ip} is behind {@code base}; negative if it is before it, or too far away. */
+  /**
+   * Returns the distance from {@code base} to {@code ip}, or a negative number if {@code ip} is
+   * lower than {@code base} or too far away.
+   */
   static long offset(Ip base, Ip ip) {
     return base.hi() == ip.hi() && Long.compareUnsigned(ip.lo(), base.lo()) >= 0
         ? ip.lo() - base.lo()

@@ -5,8 +5,8 @@ import io.swarm4j.model.Subnet;
 import java.util.List;
 
 /**
- * Addresses that mean something of their own on every machine, so that no network of a swarm can
- * have them: a packet to one of them goes somewhere else than to a task.
+ * The address ranges that have a special meaning on every machine, such as loopback and multicast.
+ * A swarm network cannot use them, because packets to these addresses would not reach its tasks.
  */
 public final class ReservedRanges {
   private record Reserved(Subnet range, String meaning) {
@@ -29,9 +29,9 @@ public final class ReservedRanges {
   private ReservedRanges() {}
 
   /**
-   * What is wrong with a subnet in this regard.
+   * Returns a fault for each reserved range that the subnet overlaps.
    *
-   * @param path where it stands in its spec
+   * @param path the path of the subnet's field in its spec, for use in the faults
    */
   public static List<Fault> check(Subnet subnet, String path) {
     return ALL.stream()

@@ -15,29 +15,36 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subnets of all networks of a swarm, which never overlap each other or a foreign route.
+ * Allocates subnets to the networks of a swarm, so that they overlap neither each other nor a
+ * foreign route, which is a range that the hosts use outside the swarm.
  *
- * <p>The lowest free one is next. Mutable and not thread-safe.
+ * <p>The lowest free subnet is chosen first. This class is mutable and not thread-safe.
  */
 public final class SubnetAllocator {
   private static final Pattern IPV4 = Pattern.compile("\\d+(\\.\\d+){3}");
 
   private final List<Subnet> initialRoutes;
 
-  /** Each with the node that has reported it; empty for none. */
+  /**
+   * The ranges that the hosts use outside the swarm. Each maps to the name of the node that
+   * reported it, or to an empty string if no node did.
+   */
   private Map<Subnet, String> foreignRoutes = Map.of();
 
   private final TreeMap<Ip, Taken> taken = new TreeMap<>();
 
-  /** Per pool and prefix, where the search continues; nothing before it is free. */
+  /**
+   * The address at which the next search starts, for each pool and prefix length. No subnet before
+   * that address is free.
+   */
   private final Map<Hint, Ip> hints = new HashMap<>();
 
   /**
-   * No subnet taken.
+   * Creates an allocator in which no subnet is allocated.
    *
-   * @param foreignRoutes ranges that belong to others, such as the networks of the hosts; they may
-   *     overlap each other; default routes do not count. They hold until nodes report theirs: see
-   *     {@link #avoidHosts}
+   * @param foreignRoutes the ranges to avoid, such as the networks of the hosts. They may overlap
+   *     each other, and default routes are ignored. They apply until nodes report their own ranges;
+   *     see {@link #avoidHosts}
    */
   public SubnetAllocator(List<Subnet> foreignRoutes) {
     this.initialRoutes =
@@ -45,7 +52,11 @@ public final class SubnetAllocator {
     avoidHosts(List.of());
   }
 
-  /** From now on keeps clear of what these nodes report of their hosts, and of their addresses. */
+  /**
+   * Replaces the foreign routes with the host subnets that the nodes report, and the IPv4 addresses
+   * of the reporting nodes. If no node reports a subnet, the routes that were passed to the
+   * constructor apply.
+   */
   public void avoidHosts(Iterable<Node> nodes) {
     Map<Subnet, String> found = new LinkedHashMap<>();
     for (Node node : nodes) {
@@ -63,24 +74,24 @@ public final class SubnetAllocator {
   }
 
   /**
-   * What stands in the way of a subnet.
+   * An overlap that prevents the use of a subnet.
    *
-   * @param wanted the subnet
-   * @param present what it overlaps
-   * @param network whose that is; null for a foreign route
-   * @param node the name of the node that has the foreign route; empty if it is not known
+   * @param wanted the requested subnet
+   * @param present the existing range that it overlaps
+   * @param network the network that owns the existing range; null for a route outside the swarm
+   * @param node the name of the node that has the outside route; empty if it is not known
    */
   public record Clash(Subnet wanted, Subnet present, @Nullable NetworkId network, String node) {
 
-    /** One in which no node has a part. */
+    /** Creates an overlap that is not attributed to a node. */
     public Clash(Subnet wanted, Subnet present, @Nullable NetworkId network) {
       this(wanted, present, network, "");
     }
 
     /**
-     * The refusal as text.
+     * Returns a message that describes the overlap.
      *
-     * @param networkName name of {@link #network()}; not used for a foreign route
+     * @param networkName the name of {@link #network()}; not used for a route outside the swarm
      */
     public String text(String networkName) {
       return "subnet "
@@ -93,7 +104,10 @@ public final class SubnetAllocator {
     }
   }
 
-  /** What overlaps {@code subnet}, not counting what {@code self} has; null if it is free. */
+  /**
+   * Returns the first range that overlaps {@code subnet}, or null if the subnet is free. The
+   * subnets of the network {@code self} are ignored.
+   */
   public @Nullable Clash clash(Subnet subnet, @Nullable NetworkId self) {
     for (Map.Entry<Subnet, String> route : foreignRoutes.entrySet()) {
       if (route.getKey().overlaps(subnet)) {
@@ -118,12 +132,15 @@ public final class SubnetAllocator {
     return null;
   }
 
-  /** Gives {@code subnet} to a network; the caller has made sure that it does not clash. */
+  /**
+   * Allocates {@code subnet} to a network. The caller must have checked with {@link #clash} that
+   * the subnet is free.
+   */
   public void take(Subnet subnet, NetworkId network) {
     taken.put(subnet.first(), new Taken(Ranges.aligned(subnet), network));
   }
 
-  /** Takes back all subnets of a network. */
+  /** Releases the given subnets, as far as they belong to the network. */
   public void release(NetworkId network, List<Subnet> subnets) {
     for (Subnet subnet : subnets) {
       Taken present = taken.get(subnet.first());
@@ -135,10 +152,10 @@ public final class SubnetAllocator {
   }
 
   /**
-   * The lowest free subnet, which is not taken by asking.
+   * Returns the lowest free subnet without allocating it, or null if no subnet is free.
    *
-   * @param pools ranges to look in, in this order
-   * @param prefix prefix length of the subnet
+   * @param pools the ranges to search, in order
+   * @param prefix the prefix length of the subnet
    */
   public @Nullable Subnet next(List<Subnet> pools, int prefix) {
     for (Subnet pool : pools) {
@@ -158,7 +175,7 @@ public final class SubnetAllocator {
     return null;
   }
 
-  /** All subnets that are taken, in ascending order. */
+  /** Returns all allocated subnets in ascending order. */
   public List<Subnet> taken() {
     List<Subnet> all = new ArrayList<>();
     taken.values().forEach(entry -> all.add(entry.subnet));

@@ -12,23 +12,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells, when a network is created or updated, which of its subnets it cannot have. */
+/**
+ * Checks whether the subnets in a network spec are available, when the network is created or
+ * updated.
+ */
 public final class SubnetConflicts {
   private SubnetConflicts() {}
 
   /**
-   * The faults of a spec with regard to {@linkplain ReservedRanges reserved ranges}, other networks
-   * and the world outside.
+   * Returns a fault for each subnet of the spec that overlaps a {@linkplain ReservedRanges reserved
+   * range}, another network, or a route outside the swarm.
    *
-   * @param self the network that is updated; null for a new one
-   * @param foreignRoutes ranges that belong to others, such as the networks of the hosts
+   * @param self the network that is being updated; null for a new network
+   * @param foreignRoutes the ranges that are used outside the swarm, such as the networks of the
+   *     hosts
    */
   public static List<Fault> check(
       State seen, NetworkSpec spec, @Nullable NetworkId self, List<Subnet> foreignRoutes) {
     if (spec.pools().isEmpty()) {
       return List.of();
     }
-    State state = Confinement.whole(seen); // all scopes draw on the same addresses
+    State state = Confinement.whole(seen); // All scopes share one address space.
     SubnetAllocator subnets = new SubnetAllocator(foreignRoutes);
     subnets.avoidHosts(state.nodes());
     for (Network network : state.networks()) {

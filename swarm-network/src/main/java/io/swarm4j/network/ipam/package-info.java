@@ -1,8 +1,10 @@
 /**
- * Subnets, and the addresses in them: who holds which, and which is next.
+ * IP address management: the allocation of subnets to networks, and of addresses within these
+ * subnets.
  *
- * <p>Programs need only {@link io.swarm4j.network.ipam.PoolUsage}, which {@code Networks.usage}
- * returns.
+ * <p>Start reading at {@link io.swarm4j.network.ipam.AddressPool} and {@link
+ * io.swarm4j.network.ipam.SubnetAllocator}. Applications need only {@link
+ * io.swarm4j.network.ipam.PoolUsage}, which {@code Networks.usage} returns.
  */
 @NullMarked
 package io.swarm4j.network.ipam;

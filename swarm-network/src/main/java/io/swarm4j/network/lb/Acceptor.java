@@ -8,9 +8,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts the connections of a {@link Listener} on one of the loops. */
+/** Accepts the connections of a {@link Listener} on one of the balancer's event loops. */
 final class Acceptor implements Watcher {
-  /** How many connections are accepted before those that are open get their turn. */
+  /**
+   * The maximum number of connections to accept per event, after which the loop serves its open
+   * connections.
+   */
   private static final int ACCEPTS_PER_TURN = 64;
 
   private static final int PAUSE_MILLIS = 100;
@@ -38,7 +41,9 @@ final class Acceptor implements Watcher {
     }
   }
 
-  /** Completes when the selector has let go of the socket. */
+  /**
+   * Stops accepting connections. The future completes once the selector has released the socket.
+   */
   CompletableFuture<Void> stop() {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     loop.execute(
@@ -64,7 +69,10 @@ final class Acceptor implements Watcher {
     }
   }
 
-  /** What cannot be accepted now (no file descriptor is left) stays queued in the kernel. */
+  /**
+   * Stops accepting for a short time after a failure, typically because no file descriptor is left.
+   * New connections stay queued in the kernel in the meantime.
+   */
   private void pause(Throwable cause) {
     log.warn(
         "Cannot accept on {}, trying again in {} ms: {}",

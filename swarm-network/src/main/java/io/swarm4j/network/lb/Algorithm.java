@@ -1,17 +1,21 @@
 package io.swarm4j.network.lb;
 
-/** The rule by which a {@link Frontend} chooses the backend of a new connection. */
+/** The rule by which a {@link Frontend} chooses the backend for a new connection. */
 public enum Algorithm {
   /**
-   * Backends take turns, in proportion to their weights; with equal weights as in Docker's routing
-   * mesh (IPVS {@code rr}).
+   * Chooses the backends in rotation, in proportion to their weights. With equal weights, this
+   * matches Docker's routing mesh (IPVS {@code rr}).
    */
   ROUND_ROBIN,
-  /** The backend with the fewest connections for its weight; among equals they take turns. */
+  /**
+   * Chooses the backend with the fewest connections relative to its weight. Ties are broken in
+   * rotation.
+   */
   LEAST_CONNECTIONS,
   /**
-   * The client's address decides, by a Maglev table: the same client gets the same backend, and
-   * when a backend comes or goes, few clients of the others get another one.
+   * Chooses the backend by a Maglev hash of the client's address, so that a client keeps getting
+   * the same backend. When a backend is added or removed, only a few clients of the other backends
+   * are reassigned.
    */
   SOURCE_HASH
 }

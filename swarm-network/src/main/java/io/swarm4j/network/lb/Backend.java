@@ -4,28 +4,28 @@ import io.swarm4j.model.Check;
 import java.net.InetSocketAddress;
 
 /**
- * One place that can serve connections: a task's address and port.
+ * A server to which the balancer can forward connections, typically one address and port of a task.
  *
- * @param id names the backend in counts and in {@link Balancer#drained}; one id may stand for
- *     several addresses in several frontends (a task with two ports)
- * @param address where to connect to; resolved, with a port
- * @param sameNode whether it runs on the balancer's own node; a backend elsewhere is watched by TCP
- *     keep-alive, since its node can vanish without a word
- * @param weight its share of the connections, compared to the others; 1 to 1000
+ * @param id identifies the backend in statistics and in {@link Balancer#drained}. Several frontends
+ *     may use the same id with different addresses, as for a task with two ports
+ * @param address the resolved address and port to connect to
+ * @param sameNode whether the backend runs on the balancer's own node. Connections to other nodes
+ *     use TCP keep-alive, because such a node can disappear without closing them
+ * @param weight the backend's relative share of the connections, from 1 to 1000
  */
 public record Backend(String id, InetSocketAddress address, boolean sameNode, int weight) {
   private static final int HIGHEST_WEIGHT = 1000;
 
-  /** With the same share as others. */
+  /** Creates a backend with the weight 1. */
   public Backend(String id, InetSocketAddress address, boolean sameNode) {
     this(id, address, sameNode, 1);
   }
 
   /**
-   * Validates the fields.
+   * Validates the components.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if the id is blank or the address cannot be
-   *     connected to
+   * @throws io.swarm4j.model.InvalidSpecException if the id is blank, the address is unresolved or
+   *     has port 0, or the weight is out of range
    */
   public Backend {
     Check.of("Backend '" + id + "'")

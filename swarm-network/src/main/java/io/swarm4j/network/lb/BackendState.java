@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The running side of a backend id: how many connections it has, in all frontends, and who waits
- * for them to end. Thread-safe.
+ * The runtime state of a backend, shared by all frontends that use its id: its connection counts,
+ * and the callers that wait for its connections to close. This class is thread-safe.
  */
 final class BackendState {
   private static final int PARTS = 1000;
@@ -19,15 +19,18 @@ final class BackendState {
   private final Queue<CompletableFuture<Boolean>> waiters = new ConcurrentLinkedQueue<>();
 
   /**
-   * New.
+   * Creates the state of a backend that has just been added.
    *
-   * @param now in nanoseconds, of any origin
+   * @param now the current time in nanoseconds, from an arbitrary origin
    */
   BackendState(long now) {
     this.since = now;
   }
 
-  /** Whether a backend in its slow start takes this turn: the older it is, the more of them. */
+  /**
+   * Returns whether the backend may take this connection despite slow start. The probability rises
+   * linearly with the backend's age, and reaches 1 after {@code slowStart} nanoseconds.
+   */
   boolean isDue(long now, long slowStart, int turn) {
     long age = now - since;
     return age >= slowStart
@@ -38,12 +41,14 @@ final class BackendState {
     active.incrementAndGet();
   }
 
-  /** The backend has taken a connection, or a flow of datagrams. */
+  /** Counts a TCP connection or UDP flow that the backend has accepted. */
   void accepted() {
     accepted.incrementAndGet();
   }
 
-  /** How many it has accepted since the last call. */
+  /**
+   * Returns the number of connections that were accepted since the last call, and resets the count.
+   */
   long takeAccepted() {
     return accepted.getAndSet(0);
   }
@@ -58,19 +63,19 @@ final class BackendState {
     return active.get();
   }
 
-  /** Completes with true once there is no connection. */
+  /** Returns a future that completes with true once the backend has no connections. */
   CompletableFuture<Boolean> idle() {
     CompletableFuture<Boolean> idle = new CompletableFuture<>();
     waiters.add(idle);
-    // Looks again after joining the queue: the last connection may have ended in between.
+    // Check after joining the queue, because the last connection may have closed in the meantime.
     if (active.get() == 0) {
       wakeWaiters();
     }
     return idle;
   }
 
-  /** Forgets a waiter that no longer waits. */
-  @SuppressWarnings("CollectionUndefinedEquality") // a waiter is equal to itself only
+  /** Removes a future that {@link #idle} returned and that its caller no longer waits for. */
+  @SuppressWarnings("CollectionUndefinedEquality") // Waiters are compared by identity.
   void forget(CompletableFuture<Boolean> waiter) {
     waiters.remove(waiter);
   }

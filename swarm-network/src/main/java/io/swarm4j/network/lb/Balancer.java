@@ -19,14 +19,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A layer-4 balancer in user space: it listens on the addresses of its configuration and relays
- * each connection to one backend.
+ * A layer-4 load balancer in user space. It listens on the addresses of its configuration, and
+ * relays each TCP connection or UDP flow to one backend.
  *
- * <p>All methods may be called from any thread. Stages complete on a thread of the balancer: who
- * depends on one must not block there (use the {@code Async} variants for slow work).
+ * <p>All methods may be called from any thread. The returned stages complete on a thread of the
+ * balancer, so dependent actions must not block. Use the {@code Async} variants for slow work.
  *
- * <p>It owns its threads, which are daemons named {@code swarm-lb-<name>-<n>}, and ends them in
- * {@link #close}.
+ * <p>The balancer owns its daemon threads, which are named {@code swarm-lb-<name>-<n>}, and stops
+ * them in {@link #close}.
  */
 public final class Balancer implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -51,28 +51,33 @@ public final class Balancer implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a balancer.
+   * Returns a builder for a balancer.
    *
-   * @param name distinguishes its threads from those of other balancers in this process
+   * @param name distinguishes the balancer's threads from the threads of other balancers in this
+   *     process
+   * @throws io.swarm4j.model.InvalidSpecException if the name is blank
    */
   public static Builder builder(String name) {
     return new Builder(name);
   }
 
   /**
-   * Replaces the configuration. Established connections stay, also those of backends and frontends
-   * that are gone from it.
+   * Replaces the configuration. Established TCP connections stay open, even if their backend or
+   * frontend is no longer in the configuration.
    *
-   * <p>The stage completes when the configuration is in force everywhere: new addresses accept,
-   * surplus ones are closed, and no new connection goes to a withdrawn backend any more; one that
-   * was being established has been moved to another. An address that cannot be bound does not keep
-   * the rest from coming into force: it is reported in the result, and tried again by the next
-   * call.
+   * <p>The stage completes when the configuration is in effect on all threads. By then, new
+   * addresses accept connections, removed addresses are closed, and no new connection goes to a
+   * removed backend. A connection that was still being established to such a backend has been moved
+   * to another.
    *
-   * <p>Calls are enforced in order of revision: a revision lower than one applied before changes
-   * nothing, and completes with the higher one; the same revision is enforced again.
+   * <p>An address that cannot be bound does not prevent the rest from taking effect. It is reported
+   * in the result, and the next call tries it again.
    *
-   * @return completes exceptionally with {@link UnavailableException} if the balancer is closed
+   * <p>A configuration with a lower revision than the current one changes nothing, and completes
+   * with the result of the current one. A configuration with the same revision is applied again.
+   *
+   * @return a stage with the result; it fails with an {@link UnavailableException} if the balancer
+   *     is closed
    */
   public CompletionStage<Applied> apply(BalancerConfig config) {
     CompletableFuture<Applied> result = new CompletableFuture<>();
@@ -92,12 +97,12 @@ public final class Balancer implements AutoCloseable {
   }
 
   /**
-   * Waits for the connections of a backend to end, in all frontends. Sensible after the backend has
-   * been withdrawn by {@link #apply}; else it may get new ones at any time.
+   * Waits until a backend has no connections in any frontend. Call this method after {@link #apply}
+   * has removed the backend, because the backend may otherwise get new connections at any time.
    *
-   * @param deadline how long to wait at most
-   * @return true as soon as the backend has no connection, false when the deadline has passed; an
-   *     unknown backend has none
+   * @param deadline the maximum time to wait
+   * @return a stage that completes with true as soon as the backend has no connections, or with
+   *     false when the deadline passes. An unknown backend has no connections
    */
   public CompletionStage<Boolean> drained(String backendId, Duration deadline) {
     BackendState backend = reconciler.backends().get(backendId);
@@ -128,17 +133,20 @@ public final class Balancer implements AutoCloseable {
     try {
       timer.cancel(false);
     } catch (RejectedExecutionException e) {
-      // The balancer has been closed, and the timer went with it.
+      // The balancer has been closed, which has already discarded the timer.
     }
   }
 
   /**
-   * Ends all connections of a backend, in all frontends, and those that are still being
-   * established; for when {@link #drained} has told that they do not end by themselves. What the
-   * backend has sent before still reaches the client, which then sees a reset, or an orderly end if
-   * the backend has ended the connection so.
+   * Closes all connections of a backend in all frontends. Connections that are still being
+   * established move to another backend. Use this method when {@link #drained} reports that the
+   * connections did not close in time.
    *
-   * @return completes when no connection gets anything more from the backend
+   * <p>Data that the backend has already sent still reaches the client. The client then sees a
+   * reset, or a normal end of stream if the backend closed the connection normally.
+   *
+   * @return a stage that completes once every thread of the balancer has cut the backend's
+   *     connections
    */
   public CompletionStage<Void> cut(String backendId) {
     return CompletableFuture.allOf(
@@ -147,22 +155,26 @@ public final class Balancer implements AutoCloseable {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** What is handed to a loop that has ended needs no work any more. */
+  /**
+   * Returns an executor that runs work on the loop, or on the calling thread if the loop has
+   * already shut down.
+   */
   private static Executor executor(ProxyLoop loop) {
     return work -> {
       try {
         loop.execute(work);
       } catch (RejectedExecutionException e) {
-        work.run(); // nothing is left to be cut
+        work.run(); // The loop has no connections left to cut.
       }
     };
   }
 
   /**
-   * The addresses that are open and who serves them, as read from what runs; between two
-   * configurations a part of each.
+   * Returns the open addresses and their backends, read from the running listeners. While a
+   * configuration is being applied, the result may mix the old and the new configuration.
    *
-   * @return completes exceptionally with {@link UnavailableException} if the balancer is closed
+   * @return a stage with the result; it fails with an {@link UnavailableException} if the balancer
+   *     is closed
    */
   public CompletionStage<List<Serving>> serving() {
     CompletableFuture<List<Serving>> result = new CompletableFuture<>();
@@ -175,9 +187,11 @@ public final class Balancer implements AutoCloseable {
   }
 
   /**
-   * Takes the counts of connections, so that each is reported once.
+   * Returns the connection counts of the backends, and resets the counts of accepted connections so
+   * that each connection is reported once.
    *
-   * @param all false for only those of withdrawn backends
+   * @param all true for all backends, false for only the backends that were removed from the
+   *     configuration
    * @deprecated only for other parts of this library
    */
   @Deprecated(since = "0.4.0")
@@ -185,7 +199,7 @@ public final class Balancer implements AutoCloseable {
     return reconciler.takeConnections(all);
   }
 
-  /** The counts of this moment. */
+  /** Returns the current statistics of the balancer. */
   public BalancerStats stats() {
     Map<String, BalancerStats.FrontendStats> frontends = new TreeMap<>();
     reconciler.frontends().forEach((id, state) -> frontends.put(id, state.stats()));
@@ -200,9 +214,9 @@ public final class Balancer implements AutoCloseable {
   }
 
   /**
-   * Closes every listening address and every connection, and ends the threads. Returns after all
-   * this has happened, at the latest after five seconds per thread. May be called more than once,
-   * and from a thread of the balancer, where it does not wait.
+   * Closes all listening sockets and connections, and stops the balancer's threads. This method
+   * waits for the threads to exit, with a timeout of five seconds for each step, unless it is
+   * called from one of these threads. It may be called more than once.
    */
   @Override
   public void close() {
@@ -211,7 +225,7 @@ public final class Balancer implements AutoCloseable {
       try {
         control.execute(reconciler::stop);
       } catch (RejectedExecutionException e) {
-        // Another thread was faster; the wait below is all that is left to do.
+        // Another thread has already shut down the loop, so only the wait below remains.
       }
       for (ProxyLoop loop : loops) {
         Future<?> unused =
@@ -225,7 +239,8 @@ public final class Balancer implements AutoCloseable {
 
   private void awaitEnd() {
     try {
-      // A loop may be about to start its thread on behalf of another: that one is not to join yet.
+      // Wait for the loops before joining the threads. A loop may be about to start its thread at
+      // the request of another loop, and that thread cannot be joined yet.
       for (ProxyLoop loop : loops) {
         loop.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -239,7 +254,7 @@ public final class Balancer implements AutoCloseable {
     return new UnavailableException("the balancer is closed");
   }
 
-  /** Options of a {@link Balancer}. Not thread-safe. */
+  /** A builder for a {@link Balancer}. This class is not thread-safe. */
   public static final class Builder {
     private final String name;
     private int threads = 1;
@@ -253,8 +268,10 @@ public final class Balancer implements AutoCloseable {
     }
 
     /**
-     * How many threads relay; by default 1. All of them accept on every address; a connection stays
-     * on one.
+     * Sets the number of threads that relay traffic. The default is 1. Every thread accepts
+     * connections on every TCP address, and a connection stays on the thread that accepted it.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if {@code threads} is less than 1
      */
     public Builder threads(int threads) {
       Check.of("Balancer").that(threads >= 1, "threads", threads, "at least 1").orThrow();
@@ -267,7 +284,12 @@ public final class Balancer implements AutoCloseable {
       return this;
     }
 
-    /** How long a backend may take to accept before the next is tried; by default 2 seconds. */
+    /**
+     * Sets how long a backend may take to accept a connection before the next backend is tried. The
+     * default is 2 seconds.
+     *
+     * @throws io.swarm4j.model.InvalidSpecException if the timeout is shorter than one millisecond
+     */
     public Builder connectTimeout(Duration connectTimeout) {
       Check.of("Balancer")
           .that(connectTimeout.toMillis() >= 1, "connectTimeout", connectTimeout, "at least 1 ms")
@@ -277,7 +299,8 @@ public final class Balancer implements AutoCloseable {
     }
 
     /**
-     * The relays of injected faults; null to call backends directly.
+     * Sets the fault-injection relays through which the balancer connects to backends. The default
+     * is null, which connects directly.
      *
      * @deprecated only for other parts of this library
      */
@@ -287,7 +310,7 @@ public final class Balancer implements AutoCloseable {
       return this;
     }
 
-    /** Makes the balancer, which listens nowhere until it gets a configuration. */
+    /** Creates the balancer, which does not listen until it receives a configuration. */
     public Balancer build() {
       return new Balancer(this);
     }

@@ -9,18 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a balancer shall do: the whole, not a change.
+ * The complete configuration of a {@link Balancer}. Each configuration replaces the previous one
+ * entirely.
  *
- * @param revision orders configurations; a balancer never goes back to a lower one
- * @param frontends the frontends
+ * @param revision orders the configurations; a balancer never goes back to a lower revision
+ * @param frontends the frontends to serve
  */
 public record BalancerConfig(long revision, List<Frontend> frontends) {
 
   /**
-   * Copies the list and validates that the frontends agree with each other.
+   * Copies the list, and checks that the frontends do not conflict with each other.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if a frontend id or a bind (other than port 0)
-   *     occurs twice
+   * @throws io.swarm4j.model.InvalidSpecException if a frontend id occurs twice, or an address with
+   *     a port other than 0 is bound twice for the same protocol
    */
   public BalancerConfig {
     frontends = List.copyOf(frontends);

@@ -21,14 +21,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes what runs agree with a configuration. One configuration at a time: of those that arrive
- * meanwhile only the newest is enforced, which answers for all.
+ * Applies configurations to the running listeners and routes of a {@link Balancer}, one at a time.
+ * If several configurations arrive in the meantime, only the newest is applied, and its result
+ * completes all of their requests.
  *
- * <p>Everything runs on one loop, the control loop; {@link #frontends} and {@link #backends} may be
- * read from anywhere.
+ * <p>This class runs on the balancer's first event loop, the control loop. The maps returned by
+ * {@link #frontends} and {@link #backends} may be read from any thread.
  */
 final class BalancerReconciler {
-  /** Of so many backends that are gone, the counts wait until they are taken. */
+  /**
+   * The maximum number of removed backends whose connection counts are kept until {@link
+   * #takeConnections} collects them.
+   */
   private static final int MAX_FORGOTTEN = 10_000;
 
   private final List<ProxyLoop> loops;
@@ -61,7 +65,7 @@ final class BalancerReconciler {
     }
   }
 
-  /** Fails what has not been enforced. */
+  /** Fails all requests whose configurations have not been applied yet. */
   void stop() {
     List<Request> unfinished = new ArrayList<>(waiting);
     waiting.clear();
@@ -108,9 +112,12 @@ final class BalancerReconciler {
   }
 
   /**
-   * Routes first, so that no loop chooses a withdrawn backend again; then the sockets, closing
-   * before opening, since an address may pass from one bind to an overlapping one; last the
-   * barrier, after which no loop still connects to a withdrawn backend.
+   * Applies a configuration in three steps.
+   *
+   * <p>First the routes are replaced, so that no loop chooses a removed backend again. Then old
+   * sockets are closed before new sockets are opened, because the old and new addresses may
+   * overlap. Finally a barrier on all loops ensures that none is still connecting to a removed
+   * backend.
    */
   private CompletableFuture<Applied> enforce(BalancerConfig config) {
     List<BindFailure> failures = new ArrayList<>();
@@ -200,7 +207,10 @@ final class BalancerReconciler {
     return all(openings);
   }
 
-  /** Datagrams of one socket are handled on one loop, so that they do not overtake each other. */
+  /**
+   * Returns the loop for a UDP socket. A single loop handles all datagrams of a socket, so that
+   * they stay in order.
+   */
   private ProxyLoop loopFor(Bind bind) {
     return loops.get(Math.floorMod(bind.hashCode(), loops.size()));
   }
@@ -210,7 +220,11 @@ final class BalancerReconciler {
         loops.stream().map(loop -> CompletableFuture.runAsync(loop::reconsider, loop)).toList());
   }
 
-  /** Only after the barrier: before, a loop may still count a connection of a withdrawn backend. */
+  /**
+   * Discards the state of the backends that are no longer configured and have no connections. This
+   * must run after the barrier, because until then a loop may still count a new connection to a
+   * removed backend.
+   */
   private void forgetIdleBackends(BalancerConfig config) {
     Set<String> used = new HashSet<>();
     for (Frontend frontend : config.frontends()) {
@@ -230,7 +244,10 @@ final class BalancerReconciler {
         });
   }
 
-  /** See {@link Balancer#takeConnections}. Any thread. */
+  /**
+   * Collects the connection counts of the backends, as described at {@link
+   * Balancer#takeConnections}. May be called from any thread.
+   */
   List<BackendConnections> takeConnections(boolean all) {
     List<BackendConnections> taken = new ArrayList<>();
     if (all) {
@@ -249,7 +266,9 @@ final class BalancerReconciler {
     return taken;
   }
 
-  /** The addresses that are open at this moment; control loop only. */
+  /**
+   * Returns the currently open addresses and their backends. Must be called on the control loop.
+   */
   List<Serving> serving() {
     return listeners.values().stream()
         .filter(BoundSocket::isOpen)
@@ -266,7 +285,10 @@ final class BalancerReconciler {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
   }
 
-  /** Identity of a listening socket; port 0 means a socket of its own for each frontend. */
+  /**
+   * The identity of a listening socket. For port 0 it includes the frontend's id, so that each
+   * frontend gets its own socket.
+   */
   private record Bind(Protocol protocol, InetSocketAddress address, String owner) {
     static Bind of(Frontend frontend, InetSocketAddress address) {
       return new Bind(frontend.protocol(), address, address.getPort() == 0 ? frontend.id() : "");

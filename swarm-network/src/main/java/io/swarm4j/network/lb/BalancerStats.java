@@ -5,14 +5,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Counts of a balancer at one moment. Each number is exact; together they are not a snapshot.
+ * The statistics of a balancer. Each number is exact, but the numbers are not read atomically
+ * together.
  *
- * @param accepted connections accepted since the start
- * @param refused those among them that were reset since no backend could take them
- * @param connectFailures failed attempts to connect to a backend since the start
- * @param frontends counts by frontend id, for the frontends of the configuration in force
- * @param activeByBackend connections by backend id, being connected or open, for the backends of
- *     the configuration in force and for those that still drain
+ * @param accepted the number of connections accepted since the balancer started
+ * @param refused the number of accepted connections that the balancer rejected with a reset, for
+ *     example because no backend could take them
+ * @param connectFailures the number of failed attempts to connect to a backend since the balancer
+ *     started
+ * @param frontends the statistics of each frontend in the current configuration, by frontend id
+ * @param activeByBackend the number of connections that are open or being established, by backend
+ *     id. It covers the backends in the current configuration and removed backends that are still
+ *     draining
  */
 public record BalancerStats(
     long accepted,
@@ -21,22 +25,23 @@ public record BalancerStats(
     SortedMap<String, FrontendStats> frontends,
     SortedMap<String, Integer> activeByBackend) {
 
-  /** Copies the maps. */
+  /** Creates an instance with immutable copies of the maps. */
   public BalancerStats {
     frontends = Collections.unmodifiableSortedMap(new TreeMap<>(frontends));
     activeByBackend = Collections.unmodifiableSortedMap(new TreeMap<>(activeByBackend));
   }
 
   /**
-   * Counts of one frontend.
+   * The statistics of one frontend, counted since it was first configured.
    *
-   * @param accepted connections, or flows of datagrams, since it was first configured
-   * @param active those that have not ended
-   * @param refused those that were reset since no backend could take them, or there were too many
-   * @param connectFailures failed attempts to connect to a backend
-   * @param idle those that ended because nothing was sent for too long
-   * @param fromClients bytes that clients sent
-   * @param toClients bytes that backends sent
+   * @param accepted the number of accepted TCP connections or UDP flows
+   * @param active the number of connections or flows that are still open
+   * @param refused the number of connections that were reset because no backend could take them, or
+   *     a connection limit was reached
+   * @param connectFailures the number of failed attempts to connect to a backend
+   * @param idle the number of connections or flows that were closed by the idle timeout
+   * @param fromClients the number of bytes that clients sent
+   * @param toClients the number of bytes that backends sent
    */
   public record FrontendStats(
       long accepted,

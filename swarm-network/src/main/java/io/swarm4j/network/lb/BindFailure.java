@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * A listening address that could not be opened; the next {@link Balancer#apply} tries it again.
+ * A listening address that could not be opened. The next call of {@link Balancer#apply} tries it
+ * again.
  *
- * @param frontend id of the frontend that wants it
- * @param address the address
- * @param cause what the operating system said; a {@link java.net.BindException} where the port is
- *     taken by another socket, or the address is not one of this machine
+ * @param frontend the id of the frontend that requested the address
+ * @param address the requested address
+ * @param cause the error from the operating system. It is a {@link java.net.BindException} if the
+ *     port is in use, or the address does not belong to this machine
  */
 public record BindFailure(String frontend, InetSocketAddress address, IOException cause) {
 
-  /** One line for people. */
+  /** Returns a one-line description for users. */
   @Override
   public String toString() {
     return "frontend '" + frontend + "' cannot listen on " + address + ": " + cause.getMessage();

@@ -2,22 +2,27 @@ package io.swarm4j.network.lb;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A bound socket, and the frontend that it serves at the moment. */
+/**
+ * A bound TCP or UDP socket of the balancer, together with the frontend that it currently serves.
+ */
 interface BoundSocket {
 
-  /** Starts to accept on every loop. */
+  /** Starts accepting connections or datagrams. */
   CompletableFuture<Void> start();
 
-  /** Stops to accept; when the result completes, the port is free. */
+  /** Stops accepting and closes the socket. The port is free when the future completes. */
   CompletableFuture<Void> stop();
 
   void serve(FrontendState frontend);
 
   Listening describe();
 
-  /** Whether it is still bound; false once it has been closed, by whomever. */
+  /**
+   * Returns whether the socket is still open. It is false after any close, not only after {@link
+   * #stop}.
+   */
   boolean isOpen();
 
-  /** The frontend that it serves at the moment. */
+  /** Returns the frontend that the socket currently serves. */
   FrontendState frontend();
 }

@@ -2,7 +2,9 @@ package io.swarm4j.network.lb;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a balancer counts over its whole life. Thread-safe. */
+/**
+ * The connection counters that cover the whole lifetime of a balancer. This class is thread-safe.
+ */
 final class Counters {
   final LongAdder accepted = new LongAdder();
   final LongAdder refused = new LongAdder();

@@ -4,9 +4,12 @@ import io.netty.channel.unix.NativeInetAddress;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A listening socket that epoll can watch. */
+/** A listening TCP socket for the epoll transport. */
 record EpollListenSocket(NativeSocket socket) implements ListenSocket, EpollSocket {
-  /** Room for the length of an address, the longest of which has a scope, and a port. */
+  /**
+   * The size of the buffer for a client's address. It fits a length byte, an IPv6 address with its
+   * scope id, and a port.
+   */
   private static final int ADDRESS_BYTES = 26;
 
   @Override

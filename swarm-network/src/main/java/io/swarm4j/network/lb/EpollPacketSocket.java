@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A datagram socket that epoll can watch. */
+/** A UDP socket for the epoll transport. */
 record EpollPacketSocket(NativeSocket socket) implements PacketSocket, EpollSocket {
 
   @Override

@@ -3,7 +3,7 @@ package io.swarm4j.network.lb;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** What all sockets have in common that epoll can watch. */
+/** The operations that all sockets of the epoll transport share. */
 interface EpollSocket extends WatchedSocket {
 
   NativeSocket socket();

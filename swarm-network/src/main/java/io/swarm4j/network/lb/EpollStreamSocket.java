@@ -8,7 +8,7 @@ import java.nio.channels.NotYetConnectedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A stream socket that epoll can watch. */
+/** A TCP connection socket for the epoll transport. */
 record EpollStreamSocket(NativeSocket socket, InetSocketAddress remoteAddress)
     implements StreamSocket, EpollSocket {
   private static final Logger log = LoggerFactory.getLogger(EpollStreamSocket.class);
@@ -17,13 +17,15 @@ record EpollStreamSocket(NativeSocket socket, InetSocketAddress remoteAddress)
 
   @Override
   public boolean connect(InetSocketAddress address) throws IOException {
-    // To an address of this machine the handshake is over by now, though connect() says it is not.
+    // For a local address the handshake is already complete, although connect() reports it as
+    // pending.
     return socket.connect(address) || socket.state(STATE.get()) == NativeSocket.ESTABLISHED;
   }
 
   @Override
   public boolean finishConnect() throws IOException {
-    // It tells failures only: what has not failed may stand, and have no answer yet.
+    // finishConnect() only detects failures, so check the TCP state to see whether the peer has
+    // answered.
     return socket.finishConnect() && socket.state(STATE.get()) != NativeSocket.SYN_SENT;
   }
 

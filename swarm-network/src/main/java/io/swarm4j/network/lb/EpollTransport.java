@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 
-/** Sockets of the operating system, and epoll. Linux only. */
+/** The transport that uses native sockets and epoll. It is available only on Linux. */
 final class EpollTransport implements Transport {
 
   private interface Step {
@@ -26,7 +26,9 @@ final class EpollTransport implements Transport {
             stream(address),
             socket -> {
               socket.setReuseAddress(true);
-              socket.setTcpNoDelay(true); // connections take both over from here
+              // Accepted connections inherit TCP_NODELAY and SO_KEEPALIVE from the listening
+              // socket.
+              socket.setTcpNoDelay(true);
               socket.setKeepAlive(true);
               bind(socket, address);
               socket.listen(BACKLOG);
@@ -49,7 +51,7 @@ final class EpollTransport implements Transport {
     return new EpollPacketSocket(prepared(packet(address), socket -> socket.connect(address)));
   }
 
-  /** Closed sockets leave epoll at once. */
+  /** Returns false, because closing a socket removes it from epoll immediately. */
   @Override
   public boolean closesAfterWait() {
     return false;
@@ -85,7 +87,8 @@ final class EpollTransport implements Transport {
     try {
       socket.bind(address);
     } catch (IOException e) {
-      // As the JDK words it: "bind(..) failed with error(-98): Address already in use".
+      // Netty reports "bind(..) failed with error(-98): Address already in use". Keep only the last
+      // part, to match the JDK's message.
       String message = String.valueOf(e.getMessage());
       BindException refused =
           new BindException(message.substring(message.lastIndexOf(": ") + 1).strip());

@@ -9,7 +9,7 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.Closeable;
 
-/** A watch by epoll, level-triggered. */
+/** Watches a socket with level-triggered epoll. */
 final class EpollWatch extends Watch implements EpollIoHandle {
   private static final EpollIoOps IN_AND_OUT = EpollIoOps.EPOLLIN.with(EpollIoOps.EPOLLOUT);
   private static final int FOR_IN = READ | ACCEPT;
@@ -22,7 +22,10 @@ final class EpollWatch extends Watch implements EpollIoHandle {
     this.socket = socket;
   }
 
-  /** Failures are always told: who asks for nothing hears of them once, not in each turn. */
+  /**
+   * Converts an interest set to epoll flags. epoll always reports errors, so an empty interest set
+   * uses edge-triggered mode, which reports an error once instead of in every iteration.
+   */
   @Override
   IoOps ops(int interest) {
     boolean in = (interest & FOR_IN) != 0;
@@ -33,7 +36,10 @@ final class EpollWatch extends Watch implements EpollIoHandle {
     return out ? EpollIoOps.EPOLLOUT : EpollIoOps.EPOLLET;
   }
 
-  /** A closed socket leaves epoll by itself, which spares a system call. */
+  /**
+   * Closes the socket before cancelling the registration. Closing removes the socket from epoll,
+   * which saves a system call.
+   */
   @Override
   void end(ProxyLoop loop, Closeable closeable) {
     loop.closeLater(

@@ -6,19 +6,20 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * A set of listening addresses, and the backends among which their connections are spread.
+ * A set of listening addresses, and the backends across which their connections are distributed.
  *
- * @param id names the frontend; what carries over from one configuration to the next (turn of the
- *     round robin, counts) does so by this id
- * @param binds the addresses to listen on, each resolved; port 0 takes a free port, which {@link
- *     Applied#listening()} tells; {@code 0.0.0.0} is IPv4 only, {@code [::]} takes both families.
- *     Either of these two fails if anything listens on the same port of any single address, a task
- *     on its own 127.x address included: then name the node's addresses one by one
- * @param protocol what is accepted
- * @param algorithm how a backend is chosen
- * @param proxyProtocol whether backends are told the client's address
- * @param backends the backends; may be empty: connections are then reset at once
- * @param options everything else; {@link FrontendOptions#NONE} for nothing of it
+ * @param id identifies the frontend. The round-robin position and the statistics carry over to the
+ *     frontend with the same id in the next configuration
+ * @param binds the resolved addresses to listen on. Port 0 selects a free port, which {@link
+ *     Applied#listening()} reports. {@code 0.0.0.0} accepts only IPv4, and {@code [::]} accepts
+ *     both families. Binding either wildcard fails if anything listens on the same port of a
+ *     specific address, including a task on its own 127.x address. In that case, list the node's
+ *     addresses individually
+ * @param protocol the transport protocol
+ * @param algorithm the rule for choosing a backend
+ * @param proxyProtocol whether backends receive the client's address in a PROXY protocol header
+ * @param backends the backends; if the list is empty, connections are reset immediately
+ * @param options further options; {@link FrontendOptions#NONE} for the defaults
  */
 @RecordBuilder
 public record Frontend(
@@ -30,7 +31,7 @@ public record Frontend(
     List<Backend> backends,
     FrontendOptions options) {
 
-  /** Without further options. */
+  /** Creates a frontend with {@link FrontendOptions#NONE}. */
   public Frontend(
       String id,
       List<InetSocketAddress> binds,
@@ -42,10 +43,11 @@ public record Frontend(
   }
 
   /**
-   * Copies the lists and validates the fields.
+   * Copies the lists and validates the components.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if the id is blank, there is no bind, a bind is
-   *     unresolved, a backend id occurs twice, or PROXY protocol is asked for with UDP
+   * @throws io.swarm4j.model.InvalidSpecException if the id is blank, there is no bind address, a
+   *     bind address is unresolved, a backend id occurs twice, or the PROXY protocol is combined
+   *     with UDP
    */
   public Frontend {
     binds = List.copyOf(binds);
@@ -71,12 +73,12 @@ public record Frontend(
     check.orThrow();
   }
 
-  /** The same with other options. */
+  /** Returns a copy with the given options. */
   public Frontend with(FrontendOptions newOptions) {
     return new Frontend(id, binds, protocol, algorithm, proxyProtocol, backends, newOptions);
   }
 
-  /** A TCP frontend on one address with round robin and without PROXY protocol. */
+  /** Returns a TCP frontend on one address that uses round robin and no PROXY protocol. */
   public static Frontend tcp(String id, InetSocketAddress bind, List<Backend> backends) {
     return new Frontend(
         id, List.of(bind), Protocol.TCP, Algorithm.ROUND_ROBIN, ProxyProtocol.NONE, backends);

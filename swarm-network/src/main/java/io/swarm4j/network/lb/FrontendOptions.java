@@ -5,22 +5,23 @@ import io.swarm4j.model.Check;
 import java.time.Duration;
 
 /**
- * What a {@link Frontend} can do beyond choosing a backend.
+ * The optional settings of a {@link Frontend}.
  *
- * @param sameNodeFirst whether backends of the balancer's own node come first; others get
- *     connections only if none of these takes one
- * @param stickiness for how long after a client's last connection its next one goes to the same
- *     backend, as long as that is offered; zero for not at all
- * @param maxConnections how many connections there may be at the same time; more are reset. 0 for
- *     any number
- * @param maxPerBackend the same for each backend of the frontend, counted over all frontends
- * @param idleTimeout after how long without a byte either way a connection is reset on both sides,
- *     or a flow of datagrams ends; zero for never, which for datagrams means 60 seconds
- * @param slowStart during which time the share of a new backend rises to its full one; zero for at
- *     once
- * @param proxyProtocolIn whether clients, which are other balancers, say in a PROXY protocol header
- *     of version 1 or 2 for whom they connect; who does not is reset. Only for addresses that only
- *     trusted clients can connect to: a client may claim any address
+ * @param sameNodeFirst whether to prefer the backends on the balancer's own node. Other backends
+ *     get a connection only if no local backend accepts it
+ * @param stickiness how long after a client's last connection its next connection goes to the same
+ *     backend, provided that the backend is still configured; zero to disable
+ * @param maxConnections the maximum number of concurrent connections, beyond which new connections
+ *     are reset; 0 for no limit
+ * @param maxPerBackend the maximum number of concurrent connections per backend, counted across all
+ *     frontends; 0 for no limit
+ * @param idleTimeout the time without traffic in either direction after which a connection is reset
+ *     on both sides, or a UDP flow is closed. Zero means no timeout for TCP, and 60 seconds for UDP
+ * @param slowStart the time over which a new backend's share of connections rises to its full
+ *     share; zero to disable
+ * @param proxyProtocolIn whether clients are proxies that must send a PROXY protocol header of
+ *     version 1 or 2. A connection without the header is reset. Enable this only on addresses that
+ *     are restricted to trusted clients, because a client can claim any address
  */
 @RecordBuilder
 public record FrontendOptions(
@@ -33,14 +34,14 @@ public record FrontendOptions(
     boolean proxyProtocolIn)
     implements FrontendOptionsBuilder.With {
 
-  /** Nothing of it. */
+  /** The default options, in which all features and limits are disabled. */
   public static final FrontendOptions NONE =
       new FrontendOptions(false, Duration.ZERO, 0, 0, Duration.ZERO, Duration.ZERO, false);
 
   /**
-   * Validates the fields.
+   * Validates the components.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if one of them is negative
+   * @throws io.swarm4j.model.InvalidSpecException if a limit or duration is negative
    */
   public FrontendOptions {
     Check.of("FrontendOptions")

@@ -7,8 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running side of a frontend id: its route of the moment, whose turn it is, and its counts.
- * Thread-safe; the route is replaced as a whole, so that a choice sees one configuration only.
+ * The runtime state of a frontend: its current route, its round-robin position and its statistics.
+ *
+ * <p>This class is thread-safe. The route is replaced atomically, so each choice of a backend sees
+ * exactly one configuration.
  */
 final class FrontendState {
   private final String id;
@@ -41,7 +43,7 @@ final class FrontendState {
             List.copyOf(targets));
   }
 
-  /** Withdraws every backend; any further connection is reset. */
+  /** Removes all backends, so that any further connection is reset. */
   void retire() {
     route = Route.NOWHERE;
   }
@@ -54,18 +56,24 @@ final class FrontendState {
     return route.options;
   }
 
-  /** Whether there are more connections than there may be, the one that asks included. */
+  /**
+   * Returns whether the frontend exceeds its connection limit, counting the connection that has
+   * just been accepted.
+   */
   boolean isOverfull() {
     int most = route.options.maxConnections();
     return most > 0 && active.get() > most;
   }
 
   /**
-   * The backend for a connection, leaving out those that were tried. A retry takes a turn of its
-   * own, so that the neighbour of a dead backend does not get twice its share.
+   * Chooses the backend for a connection, skipping the backends that were already tried. Returns
+   * null if no backend is eligible.
    *
-   * @param client stands for the client's address
-   * @param now in nanoseconds, of any origin
+   * <p>Each retry advances the round-robin position, so that the backend after a failed one does
+   * not get twice its share.
+   *
+   * @param client a hash of the client's address
+   * @param now the current time in nanoseconds, from an arbitrary origin
    */
   @Nullable Target next(Collection<Backend> tried, long client, long now) {
     Route present = route;
@@ -105,7 +113,7 @@ final class FrontendState {
         && (most == Integer.MAX_VALUE || target.state().active() < most);
   }
 
-  /** Among whom the next connection is given. */
+  /** Returns the backends among which the next connection is assigned. */
   List<Backend> backends() {
     return route.targets().stream().map(Target::backend).toList();
   }

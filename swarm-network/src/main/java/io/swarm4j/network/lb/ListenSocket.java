@@ -3,9 +3,12 @@ package io.swarm4j.network.lb;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A listening TCP socket, shared by all loops. Never blocks. */
+/** A non-blocking listening TCP socket that all event loops share. */
 interface ListenSocket extends WatchedSocket {
 
-  /** The next connection, which is kept alive and does not delay small writes; null if none. */
+  /**
+   * Accepts the next connection, with SO_KEEPALIVE and TCP_NODELAY enabled. Returns null if no
+   * connection is pending.
+   */
   @Nullable StreamSocket accept() throws IOException;
 }

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One listening socket, shared by all loops, and the frontend that it serves at the moment.
+ * A listening TCP socket that all event loops share, together with the frontend that it currently
+ * serves.
  *
- * <p>It is one socket, not one per loop with SO_REUSEPORT: that option would let a second process
- * of the same user take half of the connections instead of being told that the port is in use.
+ * <p>The loops share one socket instead of each binding its own with SO_REUSEPORT. That option
+ * would let a second process of the same user take half of the connections, instead of failing
+ * because the port is in use.
  */
 final class Listener implements BoundSocket {
   private final InetSocketAddress requested;
@@ -32,7 +34,8 @@ final class Listener implements BoundSocket {
   }
 
   /**
-   * Binds the address; connections queue in the kernel until {@link #start}.
+   * Binds a listening socket to the address. Connections queue in the kernel until {@link #start}
+   * is called.
    *
    * @throws IOException if the address cannot be bound
    */

@@ -3,10 +3,10 @@ package io.swarm4j.network.lb;
 import java.net.InetSocketAddress;
 
 /**
- * A listening address that is open.
+ * An address on which the balancer is listening.
  *
- * @param frontend id of the frontend whose backends serve it
- * @param requested the address as the frontend's bind names it
- * @param actual the address as opened; differs where port 0 was requested
+ * @param frontend the id of the frontend that the address belongs to
+ * @param requested the address as the frontend specifies it
+ * @param actual the address that was bound, which differs if port 0 was requested
  */
 public record Listening(String frontend, InetSocketAddress requested, InetSocketAddress actual) {}

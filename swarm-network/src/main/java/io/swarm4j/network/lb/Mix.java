@@ -2,11 +2,11 @@ package io.swarm4j.network.lb;
 
 import java.net.InetAddress;
 
-/** Hashes that are the same in every process. */
+/** Hash functions that give the same results in every process. */
 final class Mix {
   private Mix() {}
 
-  /** The finalizer of SplitMix64. */
+  /** Hashes a value with the finalizer of SplitMix64. */
   static long of(long value) {
     long mixed = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

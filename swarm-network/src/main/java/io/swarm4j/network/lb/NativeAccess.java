@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /**
- * Whether this JVM lets the network load a native library without a warning. From Java 24 on, the
- * application has to grant that by {@code --enable-native-access}.
+ * Checks whether this module may load a native library without a JVM warning. From Java 24 on, the
+ * application must allow that with {@code --enable-native-access}.
  */
 final class NativeAccess {
   private static final int FIRST_RESTRICTED = 24;
@@ -22,7 +22,7 @@ final class NativeAccess {
               .findVirtual(
                   Module.class, "isNativeAccessEnabled", MethodType.methodType(boolean.class))
               .invokeExact(NativeAccess.class.getModule());
-    } catch (Throwable unknown) { // as invokeExact declares
+    } catch (Throwable unknown) { // invokeExact is declared to throw Throwable.
       return false;
     }
   }

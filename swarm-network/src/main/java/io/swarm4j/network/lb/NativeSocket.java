@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 
-/** A socket of the operating system that does not block. */
+/** A non-blocking native socket. */
 final class NativeSocket extends Socket {
   static final int ESTABLISHED = 1;
   static final int SYN_SENT = 2;
@@ -33,9 +33,10 @@ final class NativeSocket extends Socket {
   }
 
   /**
-   * How far the connection is, as TCP numbers it.
+   * Returns the kernel's TCP state of the connection, such as {@link #ESTABLISHED} or {@link
+   * #SYN_SENT}.
    *
-   * @param scratch a direct buffer for one byte
+   * @param scratch a direct buffer with room for one byte
    */
   int state(ByteBuffer scratch) throws IOException {
     getRawOpt(IPPROTO_TCP, TCP_INFO, scratch.clear().limit(1));

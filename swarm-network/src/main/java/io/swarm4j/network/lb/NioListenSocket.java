@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A listening channel of the JDK. */
+/** A listening TCP socket that is backed by a JDK channel. */
 record NioListenSocket(ServerSocketChannel channel) implements ListenSocket, NioSocket {
   private static final Logger log = LoggerFactory.getLogger(NioListenSocket.class);
 

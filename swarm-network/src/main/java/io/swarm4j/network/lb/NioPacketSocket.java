@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import org.jspecify.annotations.Nullable;
 
-/** A datagram channel of the JDK. */
+/** A UDP socket that is backed by a JDK channel. */
 record NioPacketSocket(DatagramChannel channel) implements PacketSocket, NioSocket {
 
   @Override

@@ -5,10 +5,10 @@ import java.net.InetSocketAddress;
 import java.nio.channels.NetworkChannel;
 import java.nio.channels.SelectableChannel;
 
-/** What all channels of the JDK have in common. */
+/** The operations that all sockets backed by JDK channels share. */
 interface NioSocket extends WatchedSocket {
 
-  /** A network channel that a selector can watch. */
+  /** Returns the underlying channel, which must also be a {@code NetworkChannel}. */
   SelectableChannel channel();
 
   @Override

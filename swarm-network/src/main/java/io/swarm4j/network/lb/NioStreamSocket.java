@@ -8,11 +8,14 @@ import java.nio.channels.SocketChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A stream channel of the JDK. */
+/** A TCP connection socket that is backed by a JDK channel. */
 record NioStreamSocket(SocketChannel channel) implements StreamSocket, NioSocket {
   private static final Logger log = LoggerFactory.getLogger(NioStreamSocket.class);
 
-  /** Makes a channel ready for relaying, or closes it. */
+  /**
+   * Wraps a channel after making it non-blocking and enabling TCP_NODELAY. The channel is closed if
+   * that fails.
+   */
   static NioStreamSocket of(SocketChannel channel) throws IOException {
     try {
       channel.configureBlocking(false);
@@ -26,7 +29,8 @@ record NioStreamSocket(SocketChannel channel) implements StreamSocket, NioSocket
 
   @Override
   public boolean connect(InetSocketAddress address) throws IOException {
-    // To an address of this machine the handshake is over by now, though connect() says it is not.
+    // For a local address the handshake is already complete, although connect() reports it as
+    // pending.
     return channel.connect(address) || channel.finishConnect();
   }
 
