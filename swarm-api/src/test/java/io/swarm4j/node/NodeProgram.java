@@ -30,19 +30,26 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * A node in a process of its own, for tests: obeys one command a line on its standard input, and
- * answers each with one line, {@code OK …} or {@code ERR …}. Ends with its input.
+ * A program that runs a node for tests. It reads one command per line from standard input, and
+ * answers each with one line that starts with {@code OK} or {@code ERR}. It exits when its input is
+ * closed.
  */
 public final class NodeProgram {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  /** How often nodes report; a node that is silent for three times as long counts as lost. */
+  /** The heartbeat period. A node that is silent for three periods counts as lost. */
   private static final Duration HEARTBEAT = Duration.ofSeconds(Long.getLong("heartbeat", 1));
 
-  /** In place of the command of tasks: these are Java code that {@link #serve} deploys. */
+  /**
+   * A special value for the task argument, which makes the node run in-JVM tasks instead of
+   * processes. The command {@code serve} deploys them.
+   */
   static final String SERVING = "serving";
 
-  /** Where tasks answer with their slot, and where with what they hear from another service. */
+  /**
+   * The port on which the service {@code page} replies with its task's name. On {@link #ECHO}, the
+   * service {@code echo} relays that reply.
+   */
   private static final int PAGE = 8000;
 
   private static final int ECHO = 8001;
@@ -59,7 +66,10 @@ public final class NodeProgram {
     this.node = node;
   }
 
-  /** Directory, host name, address to listen on, command line of each task. */
+  /**
+   * Runs the node. The arguments are the data directory, the host name, the listen address, and the
+   * argument of each task's {@code sleep} command.
+   */
   public static void main(String[] args) throws IOException {
     Path directory = Path.of(args[0]);
     ProcessImages images = ProcessImages.builder().image("sleeper", "/bin/sleep", args[3]).build();
@@ -87,7 +97,10 @@ public final class NodeProgram {
     System.exit(0);
   }
 
-  /** Answers each connection with a word, or with what the service {@code page} answers. */
+  /**
+   * Replies to each connection with {@code word}, or with the response of the service {@code page}
+   * if {@code word} is null.
+   */
   private static void serve(JvmTask task, int port, String word) throws Exception {
     task.serve(
         port,
@@ -107,14 +120,20 @@ public final class NodeProgram {
     return new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
-  /** Publishes a service on the network {@code back} under the port that its tasks have. */
+  /**
+   * Returns a service on the network {@code back} that publishes its tasks' port under the same
+   * number.
+   */
   private static ServiceSpec published(String image, int port) {
     ServiceSpec spec = ServiceSpec.of(image, image).withReplicas(2);
     return spec.withTask(spec.task().withNetworks(List.of(NetworkAttachmentSpec.of("back"))))
         .withEndpoint(EndpointSpec.publish(PortSpec.ingress(port, port)));
   }
 
-  /** What a port of a machine answers; a node has time to open it. */
+  /**
+   * Returns the response from a port, or "nothing" if the port has not responded after a minute of
+   * retries.
+   */
   private static String call(String host, String port) {
     for (int i = 0; i < 600; i++) {
       try (Socket connection = new Socket(host, Integer.parseInt(port))) {
@@ -123,7 +142,7 @@ public final class NodeProgram {
           return said;
         }
       } catch (IOException closed) {
-        // not open yet
+        // The port is not open yet.
       }
       LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
     }
@@ -208,7 +227,7 @@ public final class NodeProgram {
         + (each.manager() != null && each.manager().leader() ? ":LEADER" : "");
   }
 
-  /** Whether a node is found to be in a state in time. */
+  /** Waits until a node has the given state. Returns false after the timeout. */
   private boolean becomes(String name, Node.NodeState state) {
     return node.swarm()
         .await(
@@ -219,7 +238,10 @@ public final class NodeProgram {
             LIMIT);
   }
 
-  /** Whether all nodes are in reach and a service runs as often as it shall, each slot once. */
+  /**
+   * Waits until all nodes are ready, the expected number of tasks is running, and no task is
+   * starting or stopping. Returns false after the timeout.
+   */
   private boolean settled(String service, int replicas) {
     return node.swarm()
         .await(

@@ -23,19 +23,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nodes of a released version are replaced by those of today, one by one, while the swarm works: no
- * confirmed write is lost, and tasks of other nodes run on. Those of the node itself end with it,
- * since they are processes.
+ * Upgrades the nodes of a released version to this build, one by one, while the swarm is in use. No
+ * confirmed write may be lost, and the tasks of the other nodes must keep running. The upgraded
+ * node's own tasks stop with it, because they are its child processes.
  */
 @Timeout(600)
 @Tag("slow")
 class RollingUpgradeTest {
   private static final int REPLICAS = 4;
 
-  /** Under load, 0.1.0 may fail to assemble a swarm, and leave one half-made. */
+  /**
+   * Under load, version 0.1.0 can fail to form a swarm and leave it half-formed, so the test tries
+   * again.
+   */
   private static final int TRIES_OF_FIRST_RELEASE = 5;
 
-  /** An argument of sleep that no other test uses. */
+  /** A unique argument for {@code sleep}, by which this test recognizes its own processes. */
   private final String seconds = "86" + ProcessHandle.current().pid() + ".125";
 
   private final String today = System.getProperty("java.class.path");
@@ -51,7 +54,8 @@ class RollingUpgradeTest {
   private void assemble(String version) throws Exception {
     released = released(version);
     Path silent = Files.writeString(root.resolve("logback.xml"), "<configuration/>");
-    // A node that is replaced must be back before its tasks are replaced, too. Nobody reads logs.
+    // The long heartbeat period lets an upgraded node return before its tasks are rescheduled.
+    // Logging is off.
     options = "JAVA_TOOL_OPTIONS=-Dheartbeat=10 -Dlogback.configurationFile=" + silent;
     int tries = 0;
     while (!isAssembled(root.resolve("try" + ++tries))) {
@@ -87,7 +91,9 @@ class RollingUpgradeTest {
         && first.tryAsk("settled web " + REPLICAS).equals("OK true");
   }
 
-  /** The released classes, with the tests' own and the libraries of today. */
+  /**
+   * Returns a class path with the release's classes, the test classes and the current libraries.
+   */
   private String released(String version) throws Exception {
     String resource = "/io/swarm4j/compatibility/released/" + version + "/program.jar";
     Path jar = root.resolve("program.jar");
@@ -126,7 +132,9 @@ class RollingUpgradeTest {
         .collect(Collectors.toSet());
   }
 
-  /** Writes by way of the managers in turn, but for the one that is being replaced. */
+  /**
+   * Writes continuously through each manager in turn, skipping the manager that is being upgraded.
+   */
   private void write() {
     for (int count = 1; !over.get(); count++) {
       NodeProcess manager = managers.get(count % managers.size());

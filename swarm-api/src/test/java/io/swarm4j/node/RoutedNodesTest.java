@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes on machines of several networks, and of several addresses. */
+/** Tests nodes on machines that are in different networks or have several addresses. */
 @Timeout(180)
 @Tag("integration")
 class RoutedNodesTest {
-  /** A node hears of the tasks on another a moment after they run. */
+  /** Calls are repeated, because a node learns about remote tasks shortly after they start. */
   private static final int MAX_CALLS = 1000;
 
   @TempDir Path root;
@@ -107,12 +107,13 @@ class RoutedNodesTest {
             "through echo.2: page.2");
   }
 
-  /** What a port answers, until so many different answers have come. */
+  /** Calls a port until it has returned the given number of distinct responses. */
   private static Set<String> answers(NodeProcess caller, String address, int port, int most) {
     Set<String> answers = new TreeSet<>();
     for (int i = 0; i < MAX_CALLS && answers.size() < most; i++) {
       answers.add(caller.ask("call " + address + " " + port));
-      assertThat(answers).as("%s:%d", address, port).doesNotContain("nothing"); // after a minute
+      // "nothing" means that the port was silent for a minute.
+      assertThat(answers).as("%s:%d", address, port).doesNotContain("nothing");
     }
     return answers;
   }

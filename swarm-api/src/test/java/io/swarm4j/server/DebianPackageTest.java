@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The package in an overlay of this machine's root, with namespaces of its own. */
+/**
+ * Installs the Debian package into an overlay of this machine's root file system, in separate
+ * namespaces.
+ */
 @Tag("integration")
 class DebianPackageTest {
   private static final String ENTER =

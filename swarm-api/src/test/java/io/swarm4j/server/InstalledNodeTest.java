@@ -34,7 +34,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/swarm4j} in the layout of the archive, with the classes of this build. */
+/**
+ * Tests {@code bin/swarm4j} in the directory layout of the archive, with the classes of this build.
+ */
 @Timeout(120)
 @Tag("slow")
 class InstalledNodeTest {
@@ -98,7 +100,7 @@ class InstalledNodeTest {
     return Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
   }
 
-  /** The archive of this build. */
+  /** Returns the server archive of this build. */
   static Path archive() throws URISyntaxException {
     Path archive = Path.of(built().toString().replaceFirst("\\.jar$", "") + ".tar.gz");
     Surroundings.require(Files.exists(archive), "the archive: run `./mvnw verify`");
@@ -362,7 +364,8 @@ class InstalledNodeTest {
 
     assertThat(node.inputReader(UTF_8).lines().toList())
         .satisfiesExactly(
-            line -> assertThat(line).contains("'join' excludes 'init'"), // one of them is used
+            // The file offers these settings as alternatives.
+            line -> assertThat(line).contains("'join' excludes 'init'"),
             line -> assertThat(line).contains("'members' excludes 'init'"),
             line -> assertThat(line).contains("'members' excludes 'join'"),
             line -> assertThat(line).contains("unknown setting 'end'"));

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The flags that {@code bin/swarm4j} chooses, on a machine whose files the test writes. */
+/**
+ * Tests the JVM flags that {@code bin/swarm4j} chooses. The test fakes the machine's system files.
+ */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 class LauncherSizingTest {

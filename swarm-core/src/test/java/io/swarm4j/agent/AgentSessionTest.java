@@ -214,7 +214,8 @@ class AgentSessionTest {
     manager.attempts.clear();
     manager.time.advance(Duration.ofMinutes(10));
 
-    assertThat(manager.attempts.size()).isBetween(100, 250); // about 4 s apart on average
+    // The attempts are about 4 s apart on average.
+    assertThat(manager.attempts.size()).isBetween(100, 250);
     for (int i = 1; i < manager.attempts.size(); i++) {
       assertThat(Duration.between(manager.attempts.get(i - 1), manager.attempts.get(i)))
           .isLessThanOrEqualTo(Duration.ofSeconds(8));
@@ -245,7 +246,7 @@ class AgentSessionTest {
     assertThat(manager.described).isNull();
 
     manager.losesReports = false;
-    manager.passSeconds(6); // what was not heard is said again with the beats
+    manager.passSeconds(6); // The lost description is sent again with a later heartbeat.
 
     assertThat(manager.described.resources()).isEqualTo(manager.runtime.description.resources());
     assertThat(manager.registrations()).isEqualTo(1);
@@ -294,7 +295,10 @@ class AgentSessionTest {
     assertThat(Collections.max(waits)).isBetween(from, to);
   }
 
-  /** Milliseconds from the loss of a session to the next attempt, of many sessions. */
+  /**
+   * Ends a session many times, and returns the milliseconds from each loss to the next connection
+   * attempt.
+   */
   private List<Long> waitsAfter(Runnable loss) {
     List<Long> waits = new ArrayList<>();
     manager.passSeconds(10);

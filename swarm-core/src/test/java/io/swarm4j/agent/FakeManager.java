@@ -29,7 +29,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A manager that says what the test tells it to one agent, on virtual time. */
+/**
+ * A scripted manager with one real {@link Agent}, under virtual time. It records the agent's
+ * messages, and sends the messages that the test specifies.
+ */
 final class FakeManager implements Managers {
   final VirtualTime time = new VirtualTime(1);
   final NodeId node = new NodeId(7, 7);
@@ -41,24 +44,24 @@ final class FakeManager implements Managers {
   Agent agent;
   boolean reachable = true;
 
-  /** Closes the newest connection. */
+  /** Closes the most recent connection. */
   Runnable hangUp = () -> {};
 
-  /** Whether reports get lost on their way. */
+  /** Whether the agent's status reports are dropped. */
   boolean losesReports;
 
-  /** Whether it opens sessions, answers heartbeats and acknowledges reports of itself. */
+  /** Whether this manager automatically opens sessions and acknowledges heartbeats and reports. */
   boolean answers = true;
 
-  /** Term in which it leads. */
+  /** The term in which this manager is the leader. */
   long term = 1;
 
-  /** The swarm's failover time, and for how long this leader is unconfirmed. */
+  /** The swarm's failover time, or null if it has none. */
   @Nullable Duration failover;
 
   Duration unconfirmed = Duration.ZERO;
 
-  /** Over which time its nodes shall return. */
+  /** The period over which nodes should spread their reconnection. */
   @Nullable Duration spread;
 
   final Loop loop = time.newLoop("agent");
@@ -82,7 +85,7 @@ final class FakeManager implements Managers {
     return this;
   }
 
-  /** Another agent takes over from the current one, which is just dropped. */
+  /** Replaces the agent by a new one, without letting the old agent notify the manager. */
   void restartAgent() {
     agent.disconnect();
     reachable = false;
@@ -146,7 +149,7 @@ final class FakeManager implements Managers {
     }
   }
 
-  /** Says something and lets the agent follow it up. */
+  /** Sends a message to the agent, and runs all work that results from it. */
   void tell(ToNode message) {
     say(message);
     time.settle();
@@ -162,7 +165,7 @@ final class FakeManager implements Managers {
     tell(new ToNode.Assignments(session, sequence++, false, List.of(), List.of(task)));
   }
 
-  /** Loses a message on its way to the agent. */
+  /** Simulates the loss of one assignment message by skipping its sequence number. */
   void skipOne() {
     sequence++;
   }
@@ -185,7 +188,7 @@ final class FakeManager implements Managers {
     return new Assignment(task, spec, "web." + tasks, List.of());
   }
 
-  /** The same task with another desired state, and its status as last reported. */
+  /** Returns a copy of the assignment with the given desired state and the last reported status. */
   Assignment desire(Assignment assignment, TaskState desired) {
     Task task = assignment.task().withDesiredState(desired);
     TaskStatus status = reported.get(task.id());

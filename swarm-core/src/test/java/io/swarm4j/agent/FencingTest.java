@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A failover time of 60 s makes a lease of 27 s. */
+/**
+ * Tests how an agent stops fenced tasks when their lease expires. The failover time of 60 s gives a
+ * lease of 27 s.
+ */
 class FencingTest {
   private final FakeManager manager = new FakeManager();
   private final Assignment fenced =
@@ -138,7 +141,9 @@ class FencingTest {
     assertEndsAfter(9);
   }
 
-  /** After a pause of the process, an answer can be handled before the watchdog has woken. */
+  /**
+   * After a process pause, a heartbeat response can be handled before the watchdog timer has fired.
+   */
   @Test
   void aLeaseExpiresWithoutATimerAndNoRenewalUndoesThat() {
     MonotonicTime start = MonotonicTime.now(manager.loop);

@@ -14,14 +14,17 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nobody knows who answers a probe. */
+/**
+ * Tests network probes against misbehaving servers, because a probe cannot trust whatever answers
+ * it.
+ */
 @Timeout(60)
 @Feature("N06")
 class NetProbeTest {
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  /** What a server says to the one connection that it takes. */
+  /** The behaviour of a server on the single connection that it accepts. */
   private interface Manner {
     void with(Socket socket) throws Exception;
   }
@@ -34,7 +37,7 @@ class NetProbeTest {
                 try (Socket socket = server.accept()) {
                   manner.with(socket);
                 } catch (Exception gone) {
-                  // the probe has had enough
+                  // The probe has closed the connection.
                 }
               });
       thread.start();
@@ -87,7 +90,8 @@ class NetProbeTest {
         get(
             Duration.ofMillis(50),
             socket -> {
-              socket.getInputStream().readAllBytes(); // until the probe hangs up
+              // This blocks until the probe closes the connection.
+              socket.getInputStream().readAllBytes();
               over.countDown();
             });
 

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The leader of a large swarm is lost, and its workers find the next at three a second. */
+/**
+ * Tests a large swarm that loses its leader. Its workers reconnect to the new leader at a rate of
+ * three per second.
+ */
 class DeadLeaderTest {
   private static final int WORKERS = 300;
   private static final int RETURNS_PER_SECOND = 3;
@@ -39,7 +42,7 @@ class DeadLeaderTest {
                 tx.cluster()
                     .withFeatureLevel(FeatureLevel.LATEST)
                     .withSpec(tx.cluster().spec().withFailover(failover))));
-    swarm.passSeconds(60); // leases of the former timing
+    swarm.passSeconds(60); // Let the leases of the previous timing expire.
     former = swarm.join().id;
     swarm.write(tx -> tx.put(tx.node(former).withManager(new Node.ManagerStatus(true, true, ""))));
     task = swarm.assign(former);
@@ -63,7 +66,7 @@ class DeadLeaderTest {
     assertThat(away).isNotEmpty().allMatch(id -> swarm.state(id) == NodeState.UNKNOWN);
   }
 
-  /** Six heartbeats, or 55 % of the failover time. */
+  /** The timeout is six heartbeat periods, or 55 % of the failover time if one is set. */
   @ParameterizedTest
   @CsvSource({", 30", "PT20S, 11"})
   void aLeaderWhoseLogIsSilentIsDownAsSoonAsInASmallSwarm(

@@ -25,7 +25,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes of version 0.2.0 report, and managers of that version stored, what a runtime says. */
+/**
+ * Checks that task errors from version 0.2.0 are redacted. Nodes of that version reported a
+ * runtime's messages unchanged, and its managers stored them.
+ */
 class ErrorsOfOlderNodesTest {
   private static final byte[] CONTENT = "swordfish".getBytes(UTF_16LE);
   private static final String ERROR =

@@ -14,7 +14,10 @@ import io.swarm4j.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node that says what the test tells it to, and remembers what it hears. */
+/**
+ * A scripted node that sends the messages that the test specifies, and records the dispatcher's
+ * responses.
+ */
 final class FakeNode {
   final NodeId id;
   final List<ToNode> heard = new ArrayList<>();
@@ -54,12 +57,12 @@ final class FakeNode {
     time.settle();
   }
 
-  /** Says something without waiting for what follows. */
+  /** Sends a message without running the work that results from it. */
   void say(ToManager message) {
     peer.hear(message);
   }
 
-  /** Breaks the connection without waiting for what follows. */
+  /** Closes the connection without running the work that results from it. */
   void hangUp() {
     peer.closed();
   }
@@ -72,7 +75,7 @@ final class FakeNode {
     return !all(ToNode.Registered.class).isEmpty();
   }
 
-  /** Why the manager refused; empty if it did not. */
+  /** Returns the reasons of all rejections that the manager has sent. */
   List<String> refusals() {
     return all(ToNode.Refused.class).stream().map(ToNode.Refused::why).toList();
   }
@@ -85,7 +88,7 @@ final class FakeNode {
     return assignments().get(assignments().size() - 1);
   }
 
-  /** What was last asked of a task; null if nothing was. */
+  /** Returns the latest assignment of a task, or null if there was none. */
   Assignment asked(TaskId task) {
     Assignment last = null;
     for (ToNode.Assignments message : assignments()) {

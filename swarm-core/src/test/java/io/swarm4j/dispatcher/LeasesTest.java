@@ -21,14 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A failover time of 20 s makes a fence of 11 s. */
+/**
+ * Tests the leader's side of leases. With a failover time of 20 s, the leader waits 11 s before it
+ * considers a fenced task ended.
+ */
 class LeasesTest {
   private final TestDispatcher swarm = new TestDispatcher();
   private NodeId node;
   private Task task;
   private Process original;
 
-  /** One connection of an agent. */
+  /** A fake agent process with one connection to the dispatcher. */
   private final class Process {
     private final List<ToNode> heard = new ArrayList<>();
     private final Dispatcher.Peer peer;
@@ -60,7 +63,7 @@ class LeasesTest {
       }
     }
 
-    /** The task as it was last told. */
+    /** Returns the task of the latest assignment. */
     Task told() {
       return heard.stream()
           .filter(ToNode.Assignments.class::isInstance)

@@ -329,7 +329,7 @@ class NodeReachTest {
     assertThat(nodes).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
   }
 
-  /** Nodes of an earlier leader, none of which has found the current one. */
+  /** Joins nodes and then changes the leader. None of the returned nodes has reconnected yet. */
   private List<FakeNode> awaited(int count) {
     List<FakeNode> nodes = Stream.generate(swarm::join).limit(count).toList();
     swarm.log.loseLeadership();
@@ -384,7 +384,8 @@ class NodeReachTest {
     swarm.connect(nodes.get(0).id).register().close();
     for (int i = 0; i < 4; i++) {
       swarm.passSeconds(9);
-      swarm.connect(nodes.get(0).id).register().close(); // only its first return extends the wait
+      // Only a node's first reconnection extends the wait.
+      swarm.connect(nodes.get(0).id).register().close();
     }
     swarm.passSeconds(5);
     assertThat(nodes.subList(1, 500)).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
@@ -411,7 +412,10 @@ class NodeReachTest {
         .isEqualTo(NodeState.DOWN);
   }
 
-  /** A loop whose clock is off by what the first element says. */
+  /**
+   * A loop whose wall clock is offset by the first element of {@code skew}, which the test can
+   * change.
+   */
   private record SkewedLoop(Loop inner, List<Duration> skew) implements Loop {
     @Override
     public void execute(Runnable task) {

@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A dispatcher alone on its control loop, on virtual time. */
+/** A dispatcher that is the only reconciler on its control loop, under virtual time. */
 final class TestDispatcher {
   final VirtualTime time = new VirtualTime(1);
   final HeldLog log = new HeldLog(4096);
@@ -46,7 +46,7 @@ final class TestDispatcher {
   private final ServiceId service = ids.service();
   private int slots;
 
-  /** What the log tells of the other managers. */
+  /** Fakes the reachability of other managers, as the replicated log would report it. */
   static final class Managers {
     private final Map<NodeId, Member> members = new HashMap<>();
 
@@ -103,12 +103,12 @@ final class TestDispatcher {
     return id;
   }
 
-  /** A connection of a node that has not registered yet. */
+  /** Opens a connection for a node, without registering it. */
   FakeNode connect(NodeId node) {
     return new FakeNode(time, dispatcher, node);
   }
 
-  /** A new node with an open session. */
+  /** Adds a node and opens its session. */
   FakeNode join() {
     return connect(newNode()).register();
   }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Common changes take one call each and leave all else as it was. */
+/**
+ * Checks that each common change to a spec takes one call and leaves all other fields unchanged.
+ */
 class ServiceSpecChangesTest {
   private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1").withReplicas(3);
 

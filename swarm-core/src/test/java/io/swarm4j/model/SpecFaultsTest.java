@@ -88,7 +88,7 @@ class SpecFaultsTest {
   @Test
   @Timeout(
       value = 60,
-      threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // backtracking would take years
+      threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // A backtracking regex would run for years.
   void evilNamesCostNoTime() {
     assertThatThrownBy(() -> ServiceSpec.of("a".repeat(62) + "!", "nginx"))
         .isInstanceOf(InvalidSpecException.class);

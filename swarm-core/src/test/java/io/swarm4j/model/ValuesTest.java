@@ -57,7 +57,7 @@ class ValuesTest {
         "",
         "short",
         "zzzzzzzzzzzzzzzzzzzzzzzzz",
-        "f5lxx1zz5pnorynqglhzmsp34", // one more than the largest
+        "f5lxx1zz5pnorynqglhzmsp34", // This is one more than the largest id.
         "0000000000000000000000A00"
       })
   void textThatIsNoIdIsRefused(String text) {

@@ -285,7 +285,7 @@ class ControlLoopTest {
     assertThat(first.ends).isEqualTo(1);
   }
 
-  /** Submits and lets everything happen. */
+  /** Submits a request, and runs all work that results from it. */
   private <T> CompletableFuture<T> submit(java.util.function.Function<Transaction, T> request) {
     CompletableFuture<T> result = later(request);
     time.settle();
@@ -301,7 +301,7 @@ class ControlLoopTest {
     return tx.put(Service.create(id, ServiceSpec.of(name, "nginx")));
   }
 
-  /** Notes all that it is told. */
+  /** A reconciler that records all calls and changes. */
   private static final class Recorder implements Reconciler {
     private final List<Change> changes = new ArrayList<>();
     private @Nullable BiConsumer<Transaction, Change> onChange;

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** At most one task of a fenced singleton runs, whatever happens to nodes and managers. */
+/**
+ * Checks that at most one task of a fenced singleton runs, whatever happens to nodes and managers.
+ */
 class FenceTest {
   private static final Duration AFTER = Duration.ofSeconds(30);
   private static final ServiceSpec SINGLETON = singleton();
@@ -49,7 +51,8 @@ class FenceTest {
     swarm.cut(old.nodeId(), true);
     swarm.pass(Duration.ofSeconds(24));
     assertThat(runtime.running()).containsExactly(old.id());
-    swarm.pass(Duration.ofSeconds(16)); // 30 s after the last answer at the latest
+    // The task stops at most 30 s after the last heartbeat response.
+    swarm.pass(Duration.ofSeconds(16));
     assertThat(runtime.running()).isEmpty();
     assertThat(containers(swarm)).isZero();
     swarm.pass(Duration.ofSeconds(60));
@@ -216,7 +219,7 @@ class FenceTest {
     assertThat(running).as(where).hasSizeLessThanOrEqualTo(1);
   }
 
-  /** Tasks of the state, in the order in which they were made, have rising tokens. */
+  /** Asserts that all tasks that have been started have distinct fencing tokens. */
   private static void requireRisingTokens(TestSwarm swarm) {
     Service service = swarm.view().services().get(0);
     List<Long> tokens =

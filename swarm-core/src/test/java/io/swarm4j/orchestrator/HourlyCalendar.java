@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Knows schedules of the form {@code 15 * * * *} only. */
+/** A minimal calendar that supports only hourly schedules such as {@code 15 * * * *}. */
 final class HourlyCalendar implements JobCalendar {
 
   @Override

@@ -59,13 +59,13 @@ class JobTest {
     return runs(id).stream().map(JobRun::state).toList();
   }
 
-  /** Lets a task of the job that runs come to its end. */
+  /** Makes one running task of the job exit with the given code. */
   private void end(ServiceId id, int code) {
     swarm.exit(swarm.running(id).get(0), code);
     swarm.pass(Duration.ofSeconds(1));
   }
 
-  /** Lets time pass until a second after the clock has come to a minute of the hour. */
+  /** Advances the time to one second after the clock next shows the given minute. */
   private void passToMinute(int minute) {
     JobSchedule then = JobSchedule.of(minute + " * * * *");
     Instant next = new HourlyCalendar().next(then, swarm.time.now());

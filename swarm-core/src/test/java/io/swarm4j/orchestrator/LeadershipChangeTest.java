@@ -117,7 +117,9 @@ class LeadershipChangeTest {
     assertThat(swarm.running(web)).isEmpty();
   }
 
-  /** What an updater does: another task under the new spec, and an end to the old one. */
+  /**
+   * Does what the updater would do, by stopping the old task and creating a task with a new spec.
+   */
   private void replaceByUpdate(ServiceId web) {
     swarm.pass(Duration.ofSeconds(1));
     TaskId old = swarm.running(web).get(0).id();

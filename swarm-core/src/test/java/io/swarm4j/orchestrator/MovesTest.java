@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tasks that leave their nodes for a planned reason: their successors are ready before they end.
+ * Tests planned moves of tasks to other nodes. The successor must be ready before the old task
+ * stops.
  */
 class MovesTest {
   private static final Duration TO_PREPARE = Duration.ofSeconds(30);

@@ -226,7 +226,8 @@ class PartitionTest {
     swarm.pass(LONG_ENOUGH_TO_BE_DOWN);
     swarm.update(web, spec -> spec.withLabels(Map.of("a", "b")));
     swarm.pass(Duration.ofMinutes(5));
-    swarm.availability(original.nodeId(), Availability.PAUSE); // has all of the node looked at
+    // This makes the orchestrator reconcile all tasks of the node.
+    swarm.availability(original.nodeId(), Availability.PAUSE);
     swarm.pass(MINUTE);
     assertThat(alive(web)).hasSize(2);
 
@@ -299,7 +300,7 @@ class PartitionTest {
     assertThat(swarm.slot(web, 1)).extracting(Task::id).containsExactly(only.id());
 
     swarm.cut(only.nodeId(), true);
-    swarm.pass(Duration.ofSeconds(12)); // two heartbeats, at their longest
+    swarm.pass(Duration.ofSeconds(12)); // This covers two heartbeats at their longest interval.
 
     assertThat(swarm.runtime(only.nodeId()).running()).doesNotContain(only.id());
   }
@@ -328,7 +329,7 @@ class PartitionTest {
     swarm.joinWorkers(3);
     swarm.cluster(spec -> spec.withStormLimit(0.1));
     ServiceId web = create(40, null);
-    for (int i = 1; i <= 3; i++) { // which count for the one task that each runs at a time
+    for (int i = 1; i <= 3; i++) { // Each job counts only as the one task that it runs at a time.
       swarm.create(
           ServiceSpec.of("job" + i, "nginx").withMode(new ServiceMode.ReplicatedJob(1, 1_000)));
     }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Stands in for allocator and scheduler: the allowed node with the fewest tasks gets the task. */
+/**
+ * A simple replacement for the allocator and the scheduler. It assigns each task to the eligible
+ * node with the fewest tasks.
+ */
 final class PlainPlacement implements Reconciler {
   private final Set<TaskId> waiting = new LinkedHashSet<>();
 

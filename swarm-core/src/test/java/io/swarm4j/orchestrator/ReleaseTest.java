@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Where a release goes back to, and what belongs to it. */
+/** Tests which spec a rollback returns to, and which failures count against a release. */
 class ReleaseTest {
   private final TestSwarm swarm = TestSwarm.withWorkers(3);
 
@@ -92,7 +92,7 @@ class ReleaseTest {
         spec ->
             spec.withUpdate(UpdatePolicy.builder().failureAction(FailureAction.CONTINUE).build()));
     swarm.pass(Duration.ofMinutes(5));
-    assertThat(running(web, "nginx:bad")).hasSize(4); // the crashed one is never restarted
+    assertThat(running(web, "nginx:bad")).hasSize(4); // The task that crashed is never restarted.
   }
 
   @Test

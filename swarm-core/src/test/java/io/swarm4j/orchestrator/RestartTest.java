@@ -62,7 +62,7 @@ class RestartTest {
     swarm.pass(Duration.ofSeconds(10));
     NodeId node = swarm.slot(web, 1).get(1).nodeId();
 
-    swarm.availability(node, Availability.DRAIN); // the drained node gives no delay of its own
+    swarm.availability(node, Availability.DRAIN); // The drain does not add another delay.
 
     swarm.pass(Duration.ofSeconds(49));
     assertThat(swarm.slot(web, 1)).hasSize(3);
@@ -81,7 +81,7 @@ class RestartTest {
     swarm.create(restarting(policy).withMode(mode));
     swarm.pass(Duration.ofSeconds(65));
 
-    // one at once and, prepared ahead of its start, one each for the seven starts of that time
+    // One task is created at once. Seven more are prepared ahead of their starts, one per delay.
     int slots = mode.isGlobal() ? 3 : 1;
     assertThat(created()).isEqualTo(8 * slots);
     swarm.runtimes.forEach(runtime -> runtime.prepareFails = null);
@@ -263,7 +263,7 @@ class RestartTest {
 
     assertThat(small.view().taskCount()).isZero();
     assertThat(small.view().service(web)).isNull();
-    int slack = 100; // an entry ends with a whole step, such as a node's report on its tasks
+    int slack = 100; // An entry can exceed the limit by one step, such as a node's status report.
     assertThat(log.committed())
         .allSatisfy(entry -> assertThat(entry.size()).isLessThanOrEqualTo(100 + slack));
   }

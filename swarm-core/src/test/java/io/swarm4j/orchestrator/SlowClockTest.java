@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader's clock is behind the one that stamped the earlier tasks of a slot. */
+/** Tests a leader whose clock is behind the timestamps of a slot's earlier tasks. */
 class SlowClockTest {
   private static final Duration WHILE = Duration.ofSeconds(30);
 
@@ -46,7 +46,7 @@ class SlowClockTest {
 
   @Test
   void aGlobalJobThatFailsAfterADrainDoesNotRunAgain() {
-    NodeId other = swarm.join("w2"); // keeps the run active during the drain
+    NodeId other = swarm.join("w2"); // This node keeps the job's run active during the drain.
     ServiceId id = create(new ServiceMode.GlobalJob(), RestartCondition.NONE);
     swarm.availability(node, Availability.DRAIN);
     swarm.pass(WHILE);

@@ -10,14 +10,20 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.util.List;
 
-/** A manager with all components of the engine, plain placement instead of a scheduler. */
+/**
+ * A manager with the real reconcilers of swarm-core, and {@link PlainPlacement} in place of the
+ * scheduler.
+ */
 final class TestManager {
   final Loop loop;
   final Store store;
   final Dispatcher dispatcher;
   final ControlLoop control;
 
-  /** How often the components began; more often than leadership means that a turn failed. */
+  /**
+   * How often the reconcilers were started. More starts than leadership changes mean that a turn of
+   * the control loop failed.
+   */
   int begins;
 
   TestManager(VirtualTime time, Log log, EndpointGate gate) {
@@ -50,7 +56,7 @@ final class TestManager {
     return control.isLeading();
   }
 
-  /** Ends the manager gracefully; the next one leads. */
+  /** Shuts the manager down gracefully, so that the next manager becomes the leader. */
   void close(VirtualTime time) {
     loop.execute(control::close);
     time.settle();

@@ -38,19 +38,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Managers and nodes on virtual time, with plain placement and scripted containers. */
+/**
+ * A swarm of real managers and agents under virtual time, with {@link PlainPlacement} and scripted
+ * containers.
+ */
 final class TestSwarm {
   final VirtualTime time;
   final Ids ids;
   final List<TestManager> managers = new ArrayList<>();
 
-  /** The runtimes of all nodes in all their lives. */
+  /** All runtimes that were ever created, including those from before a node was restarted. */
   final List<ScriptedRuntime> runtimes = new ArrayList<>();
 
   private final Loop agentLoop;
   private final Map<NodeId, Machine> machines = new LinkedHashMap<>();
 
-  /** A node's hardware: what survives nothing but its name. */
+  /** A simulated machine. Only its host name survives a power cycle. */
   private static final class Machine {
     final String hostname;
     Agent agent;
@@ -66,7 +69,7 @@ final class TestSwarm {
     this(seed, List.of(MemoryLog.single()), EndpointGate.OPEN);
   }
 
-  /** One manager for each log. */
+  /** Creates a swarm with one manager for each log. */
   TestSwarm(long seed, List<? extends Log> logs, EndpointGate gate) {
     time = new VirtualTime(seed);
     agentLoop = time.newLoop("agents");
@@ -74,7 +77,7 @@ final class TestSwarm {
     logs.forEach(log -> managers.add(new TestManager(time, log, gate)));
   }
 
-  /** A swarm with workers w1, w2, … that are ready. */
+  /** Creates a swarm with the ready workers w1, w2 and so on. */
   static TestSwarm withWorkers(int workers) {
     return new TestSwarm(1).joinWorkers(workers);
   }
@@ -98,7 +101,7 @@ final class TestSwarm {
     return leader;
   }
 
-  /** Ends the leader gracefully. */
+  /** Shuts the leader down gracefully. */
   void closeLeader() {
     TestManager old = leader();
     managers.remove(old);
@@ -123,7 +126,7 @@ final class TestSwarm {
     return id;
   }
 
-  /** The node starts with an empty memory and looks for a manager. */
+  /** Starts the node with a new runtime that has no containers, and connects its agent. */
   void powerOn(NodeId id) {
     Machine machine = machines.get(id);
     machine.runtime = new ScriptedRuntime(agentLoop, machine.hostname);
@@ -146,24 +149,24 @@ final class TestSwarm {
     time.settle();
   }
 
-  /** The node's engine dies; what it has started runs on. */
+  /** Kills the node's agent. Its containers keep running. */
   void killAgent(NodeId node) {
-    powerOff(node); // a scripted runtime keeps what it runs
+    powerOff(node); // The scripted runtime keeps its containers.
   }
 
-  /** The node's engine starts again after its death, and finds what runs. */
+  /** Starts a new agent on the node's existing runtime, where it finds the running containers. */
   void restartAgent(NodeId id) {
     startAgent(id, machines.get(id));
   }
 
-  /** The node falls silent, tasks and all, as after a power cut. */
+  /** Makes the node and its tasks go silent, as after a power failure. */
   void powerOff(NodeId node) {
     machines.get(node).wire.cut = true;
     machines.get(node).agent.close();
     time.settle();
   }
 
-  /** Cuts or mends a node's cable; its tasks run on. */
+  /** Disconnects or reconnects the node. Its tasks keep running. */
   void cut(NodeId node, boolean cut) {
     machines.get(node).wire.cut = cut;
   }
@@ -235,7 +238,7 @@ final class TestSwarm {
     return machines.get(node).runtime;
   }
 
-  /** Lets a task's program end by itself. */
+  /** Makes the task's program exit with the given code. */
   void exit(Task task, int code) {
     runtime(task.nodeId()).exit(task.id(), code);
     time.settle();
@@ -245,7 +248,7 @@ final class TestSwarm {
     time.advance(span);
   }
 
-  /** Tasks of a service that run and shall run, by slot. */
+  /** Returns the service's tasks that are running and should be running, ordered by slot. */
   List<Task> running(ServiceId service) {
     return view().tasksOf(service).stream()
         .filter(task -> task.state() == TaskState.RUNNING && task.isDesiredAlive())
@@ -253,12 +256,12 @@ final class TestSwarm {
         .toList();
   }
 
-  /** All tasks of a numbered slot, oldest first. */
+  /** Returns all tasks of a numbered slot, oldest first. */
   List<Task> slot(ServiceId service, int number) {
     return oldestFirst(view().tasksIn(service, new SlotKey.Numbered(number)));
   }
 
-  /** All tasks of a global service on one node, oldest first. */
+  /** Returns all tasks of a global service on one node, oldest first. */
   List<Task> onNode(ServiceId service, NodeId node) {
     return oldestFirst(view().tasksIn(service, new SlotKey.OnNode(node)));
   }

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's cable to whichever manager leads. While it is cut, nothing passes; a connection in which
- * something was lost is dead for ever, as TCP has it.
+ * A node's network link to the current leader. While the link is cut, all messages are dropped. A
+ * connection that has lost a message never recovers, because TCP cannot skip data.
  */
 final class TestWire implements Managers {
   private final Supplier<@Nullable TestManager> leader;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a roll-out goes through beside its plain course: new leaders, slow withdrawals. */
+/** Tests rolling updates during leader changes, and while endpoints are slow to be withdrawn. */
 class UpdaterTest {
   private final TestSwarm swarm =
       new TestSwarm(1, MemoryLog.group(3), EndpointGate.OPEN).joinWorkers(3);

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A transaction for a replicated log knows how large its entry gets. */
+/** Checks that a transaction for a replicated log tracks the size of its log entry. */
 class BoundedEntryTest {
 
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");

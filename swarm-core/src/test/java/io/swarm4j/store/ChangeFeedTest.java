@@ -278,7 +278,7 @@ class ChangeFeedTest {
     assertThat(seen.revisions).containsExactly(1L);
   }
 
-  /** Commits that many new services; returns whether the commit was confirmed. */
+  /** Commits the given number of new services, and returns whether the commit was confirmed. */
   private boolean commit(int services) {
     boolean[] done = new boolean[1];
     loop.execute(

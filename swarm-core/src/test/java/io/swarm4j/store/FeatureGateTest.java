@@ -29,13 +29,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nothing is written that some node of the swarm cannot read. */
+/** Checks that nothing is written that some node of the swarm could not read. */
 class FeatureGateTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final Cluster NEW =
       new Cluster(new ClusterId(1, 1), Meta.NEW, ClusterSpec.DEFAULT);
 
-  /** What version 0.1.0 does not know. */
+  /** A service with a field that version 0.1.0 does not know. */
   private static final Service NEWER =
       service("newer", new HealthTimes(Duration.ofSeconds(3), null, 0, null, null));
 
@@ -57,7 +57,7 @@ class FeatureGateTest {
         null);
   }
 
-  /** A transaction on a swarm that has come from version 0.1.0. */
+  /** Returns a transaction on a swarm that still has the feature level of version 0.1.0. */
   private static StoreTransaction upgraded(Node... nodes) {
     List<StoreObject> objects = new ArrayList<>(List.of(nodes));
     objects.add(NEW.withFeatureLevel(FeatureLevel.FIRST));

@@ -11,7 +11,10 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Equal contents have equal shapes; that is what memory and iteration order rest on. */
+/**
+ * Checks that tries with equal contents have the same shape. Memory use and iteration order depend
+ * on this property.
+ */
 class HashTrieShapeTest {
 
   @ParameterizedTest
@@ -81,7 +84,10 @@ class HashTrieShapeTest {
     }
   }
 
-  /** The structure as nested lists, where a bucket is the set of its keys. */
+  /**
+   * Returns the trie's structure as nested lists, with each collision bucket as the set of its
+   * keys.
+   */
   private static Object shape(Object at, int width) {
     if (at instanceof TrieNode node) {
       List<Object> shape = new ArrayList<>(List.of(node.dataMap, node.childMap));

@@ -31,7 +31,7 @@ class HistoryPackerTest {
             return time.newLoop("history");
           });
 
-  /** One manager's states, all of which it keeps. */
+  /** A manager's replica that keeps every state, for comparison with the history. */
   private final class Replica {
     private final Ids ids = new Ids(Chance.seeded(1));
     private final List<View> states = new ArrayList<>(List.of(View.EMPTY));

@@ -9,8 +9,9 @@ import java.util.Random;
 import java.util.function.IntSupplier;
 
 /**
- * Memory and speed of {@link PersistentMap} and {@link PersistentSet} beside {@link HashMap}, with
- * random ids as keys; run it with the number of entries as argument.
+ * Measures the memory use and speed of {@link PersistentMap} and {@link PersistentSet}, compared
+ * with {@link HashMap}. The keys are random ids, and the optional argument is the number of
+ * entries.
  */
 final class PersistentMapBench {
   private static final int SAMPLES = 7;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PersistentMapTest {
 
-  /** How many different hash codes the keys of a random run may have: 1 makes all collide. */
+  /** The numbers of distinct hash codes to test with. With 1, all keys collide. */
   private static final int[] HASH_CODES = {1, 2, 7, 100, 1 << 20};
 
   @ParameterizedTest
@@ -184,7 +184,7 @@ class PersistentMapTest {
 
   private static WeakKey randomKey(Random random, int hashCodes, int ids) {
     int id = random.nextInt(ids);
-    // the same id always has the same hash code; a power of two leaves the low bits all zero
+    // Equal ids get equal hash codes. The shift leaves the low bits zero.
     return new WeakKey((id * 31 % hashCodes) << 12, id);
   }
 

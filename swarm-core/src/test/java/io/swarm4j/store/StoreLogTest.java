@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What a store makes of what its log tells it. */
+/** Tests how a store reacts to the callbacks of its log. */
 class StoreLogTest {
   private final VirtualTime time = new VirtualTime(1);
   private final Loop loop = time.newLoop("manager");
@@ -93,7 +93,7 @@ class StoreLogTest {
     LogEntry second = entry(1, 2, "second");
     loop.execute(() -> log.replica.committed(second));
 
-    log.replica.committed(entry(1, 1, "first")); // the loop comes to it later
+    log.replica.committed(entry(1, 1, "first")); // This call is queued on the loop.
     time.settle();
 
     assertThat(store.view().services())
@@ -295,7 +295,7 @@ class StoreLogTest {
     return new LogEntry(term, revision, Instant.EPOCH, List.of(service), List.of());
   }
 
-  /** A log that does nothing of itself. */
+  /** A log that only records proposals. The test invokes the replica's callbacks itself. */
   private static final class FreeLog implements Log {
     private final List<CompletableFuture<Void>> proposals = new ArrayList<>();
     private final List<LogEntry> proposed = new ArrayList<>();

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Thousands of random writes, savepoints and rollbacks: the indexes must tell what a look at every
- * object tells, and a follower that replays the entries must end up with equal tables.
+ * Applies thousands of random writes, savepoints and rollbacks. The indexes must agree with a full
+ * scan, and a follower that replays the entries must end up with equal tables.
  */
 class StoreRandomTest {
   private static final int TRANSACTIONS = 400;

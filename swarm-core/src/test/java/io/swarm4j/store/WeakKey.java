@@ -1,6 +1,6 @@
 package io.swarm4j.store;
 
-/** A key whose hash code is chosen by the test, so that keys collide wholly or in part. */
+/** A key whose hash code is chosen by the test, to force full or partial collisions. */
 record WeakKey(int hash, int id) {
   @Override
   public int hashCode() {

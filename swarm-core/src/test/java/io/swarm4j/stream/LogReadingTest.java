@@ -43,7 +43,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A reading as its nodes come, go and stay silent, on virtual time. */
+/** Tests reading logs while nodes connect, disconnect or stay silent, under virtual time. */
 class LogReadingTest implements NodeStreams, LogReceiver {
   private static final NodeId NODE = new NodeId(1, 1);
   private static final ServiceId SERVICE = new ServiceId(2, 2);

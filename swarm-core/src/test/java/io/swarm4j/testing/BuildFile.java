@@ -16,19 +16,19 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.function.Supplier;
 
-/** A file of lines to which the JVMs of one build add, several at a time. */
+/** Writes to a text file that the JVMs of one build share. A file lock serializes their writes. */
 public final class BuildFile {
 
   private BuildFile() {}
 
-  /** Adds lines, all of them together; without lines, no file is made. */
+  /** Appends the lines in one locked write. Does not create the file if there are no lines. */
   public static void append(Path file, Collection<String> lines) {
     if (!lines.isEmpty()) {
       write(file, () -> String.join("\n", lines) + "\n", APPEND);
     }
   }
 
-  /** Replaces the text by one that is made while no other JVM does the same. */
+  /** Replaces the file's content. The text is computed while the file is locked. */
   public static void replace(Path file, Supplier<String> text) {
     write(file, text, WRITE);
   }

@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Looks for bytes that must not be on any disk. */
+/** Searches files for data that must never be stored in clear text. */
 public final class ClearText {
   private ClearText() {}
 
   /**
-   * The files below a directory that contain some bytes, whatever else is in them. Looks again if
-   * one goes meanwhile: its content may be in another by then.
+   * Returns the files below a directory that contain the given bytes. The search starts over if a
+   * file disappears, because its content may have moved to another file.
    */
   public static List<Path> filesWith(byte[] needle, Path directory) throws IOException {
     String wanted = new String(needle, StandardCharsets.ISO_8859_1);
@@ -24,7 +24,7 @@ public final class ClearText {
       try {
         return search(wanted, directory);
       } catch (NoSuchFileException gone) {
-        // such as a part of a log that was closed
+        // A file has disappeared, such as a log segment that was closed.
       } catch (UncheckedIOException gone) {
         if (!(gone.getCause() instanceof NoSuchFileException)) {
           throw gone;

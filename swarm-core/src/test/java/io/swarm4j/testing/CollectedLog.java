@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Gathers the output of a task and lets a test wait for it. Thread-safe. */
+/** Collects the output of a task, and lets a test wait for it. This class is thread-safe. */
 public final class CollectedLog implements LogSink {
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -31,7 +31,7 @@ public final class CollectedLog implements LogSink {
     notifyAll();
   }
 
-  /** Waits for the end; all lines. */
+  /** Waits until the log has ended, and returns all lines. */
   public synchronized List<Line> awaitEnd() throws Exception {
     await("the end of the log", () -> ended);
     return List.copyOf(lines);
@@ -42,7 +42,7 @@ public final class CollectedLog implements LogSink {
     await("line '" + text + "'", () -> texts().contains(text));
   }
 
-  /** The text of all lines so far. */
+  /** Returns the text of all lines that have arrived. */
   public synchronized List<String> texts() {
     return lines.stream().map(Line::text).toList();
   }
@@ -61,7 +61,7 @@ public final class CollectedLog implements LogSink {
   /** A line of output. */
   public record Line(Instant at, Stream stream, byte[] bytes) {
 
-    /** Its content as text. */
+    /** Returns the line decoded as UTF-8. */
     public String text() {
       return new String(bytes, StandardCharsets.UTF_8);
     }

@@ -13,21 +13,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The stock docker CLI of this machine, pointed at one of our endpoints.
+ * Runs an installed docker CLI against an Engine API endpoint.
  *
- * @param program the CLI
- * @param host its {@code DOCKER_HOST}
- * @param config a folder for its settings, so that those of the user do not matter
+ * @param program the path of the CLI
+ * @param host the value of {@code DOCKER_HOST}
+ * @param config the CLI's configuration directory, which isolates the test from the user's settings
  */
 public record DockerCli(Path program, String host, Path config) {
   private static final int SECONDS = 90;
 
-  /** All docker CLIs that the search path leads to, different files only. */
+  /** Returns all distinct docker CLIs on the {@code PATH}. */
   public static List<Path> installed() {
     return installed("docker");
   }
 
-  /** The same for another client, such as {@code docker-compose}. */
+  /**
+   * Returns all distinct programs with the given name on the {@code PATH}, such as {@code
+   * docker-compose}.
+   */
   public static List<Path> installed(String name) {
     Set<Path> found = new LinkedHashSet<>();
     for (String folder : System.getenv("PATH").split(java.io.File.pathSeparator)) {
@@ -43,14 +46,14 @@ public record DockerCli(Path program, String host, Path config) {
     return List.copyOf(found);
   }
 
-  /** Skips a test where there is none; fails it where {@code CI=true}. */
+  /** Skips the test if no docker CLI is installed, or fails it if {@code CI=true}. */
   public static void requireInstalled() {
     Surroundings.require(!installed().isEmpty(), "a docker CLI on the search path");
   }
 
-  /** What a command said. */
+  /** The exit code and output of a command. */
   public record Said(int exit, String out, String err) {
-    /** Standard output, of a command that must have worked. */
+    /** Asserts that the command succeeded, and returns its stripped standard output. */
     public String ok() {
       if (exit != 0) {
         throw new AssertionError("exit code " + exit + ": " + err + out);
@@ -58,7 +61,7 @@ public record DockerCli(Path program, String host, Path config) {
       return out.strip();
     }
 
-    /** The lines of the same. */
+    /** Asserts that the command succeeded, and returns the lines of its standard output. */
     public List<String> lines() {
       return ok().lines().map(String::strip).toList();
     }
@@ -69,7 +72,7 @@ public record DockerCli(Path program, String host, Path config) {
     return runWithInput("", arguments);
   }
 
-  /** Runs a command; ends it if it takes too long. */
+  /** Runs a command with the given standard input. Kills the command and fails if it times out. */
   public Said runWithInput(String input, String... arguments) {
     List<String> command = command(arguments);
     try {
@@ -96,7 +99,7 @@ public record DockerCli(Path program, String host, Path config) {
     }
   }
 
-  /** Starts a command that goes on; the caller reads what it says, and ends it. */
+  /** Starts a long-running command. The caller must read its output and stop it. */
   public Process start(String... arguments) {
     try {
       return builder(command(arguments)).redirectErrorStream(true).start();
@@ -117,7 +120,7 @@ public record DockerCli(Path program, String host, Path config) {
     return builder;
   }
 
-  /** The same CLI against another endpoint. */
+  /** Returns this CLI pointed at another endpoint. */
   public DockerCli at(String otherHost) {
     return new DockerCli(program, otherHost, config);
   }

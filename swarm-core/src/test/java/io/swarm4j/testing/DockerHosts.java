@@ -17,12 +17,13 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
- * Docker hosts for a test class: a static field with {@code @RegisterExtension}, in a class tagged
- * {@code integration}. They know the sample images {@code swarm4j/…}, {@code swarm4j/base} among
- * them, which is a shell with its tools.
+ * A JUnit extension that provides Docker hosts to a test class. Declare it as a static field with
+ * {@code @RegisterExtension} in a class that is tagged {@code integration}. The hosts have the
+ * sample images {@code swarm4j/*}, including {@code swarm4j/base}, which contains a shell and its
+ * tools.
  *
- * <p>The script {@code examples/testbed} makes them, needs root, and installs what is missing.
- * Where that cannot be, the tests are skipped; they fail where {@code CI=true}.
+ * <p>The script {@code examples/testbed} creates the hosts. It needs root and installs missing
+ * packages. If that is not possible, the tests are skipped, or they fail if {@code CI=true}.
  */
 public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
   private static final long TIMEOUT_SECONDS = 300;
@@ -38,50 +39,53 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
     this.arguments = arguments;
   }
 
-  /** Hosts that all test classes of this JVM which ask for as many use one after the other. */
+  /**
+   * Returns hosts that are reused, one class at a time, by all test classes of this JVM that
+   * request the same number.
+   */
   public static DockerHosts shared(int count) {
     return new DockerHosts(count, true, List.of());
   }
 
   /**
-   * Hosts for one class alone, which may end and freeze their engines.
+   * Returns hosts for the exclusive use of one test class, which may stop or freeze their engines.
    *
-   * @param arguments for each {@code dockerd}, such as {@code --live-restore}
+   * @param arguments the arguments for each {@code dockerd}, such as {@code --live-restore}
    */
   public static DockerHosts own(int count, String... arguments) {
     return new DockerHosts(count, false, List.of(arguments));
   }
 
   /**
-   * A host with an engine.
+   * A host with a Docker Engine.
    *
-   * @param name its host name
-   * @param address address at which the other hosts and this JVM reach it
-   * @param socket Unix socket of its engine
-   * @param network file of its network namespace, for {@code nsenter --net=}
-   * @param subnet of the containers on its default bridge, which all hosts and this JVM reach
+   * @param name the host name
+   * @param address the address at which the other hosts and this JVM reach the host
+   * @param socket the unix socket of the engine
+   * @param network the file of the host's network namespace, for {@code nsenter --net=}
+   * @param subnet the subnet of the default bridge, which all hosts and this JVM can reach
    */
   public record Host(String name, String address, Path socket, Path network, String subnet) {
 
-    /** The engine's address, such as {@code unix:///tmp/docker.sock}. */
+    /** Returns the engine's address, such as {@code unix:///tmp/docker.sock}. */
     public String uri() {
       return "unix://" + socket;
     }
 
-    /** Runs the docker command line on this engine; what it printed, without blanks at the ends. */
+    /** Runs the docker CLI against this engine, and returns its stripped output. */
     public String docker(String... words) {
       List<String> command = new ArrayList<>(List.of("docker", "-H", uri()));
       command.addAll(List.of(words));
       return run(command);
     }
 
-    /** Runs a command in this host's network namespace; what it printed. */
+    /** Runs a shell command in this host's network namespace, and returns its stripped output. */
     public String shell(String line) {
       return run(List.of("nsenter", "--net=" + network, "sh", "-c", line));
     }
   }
 
-  /** What the script can do to an engine. */
+  /** The operations that the test bed can perform on an engine. */
   public enum EngineAction {
     START,
     STOP,
@@ -90,22 +94,28 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
     THAW
   }
 
-  /** The hosts. */
+  /** Returns all hosts. */
   public List<Host> all() {
     return bed.hosts;
   }
 
-  /** Addresses of this JVM that all hosts and their containers reach, such as a subnet /16. */
+  /**
+   * Returns a /16 range of addresses on which this JVM can listen, and which all hosts and
+   * containers can reach.
+   */
   public String addresses() {
     return bed.addresses;
   }
 
-  /** One of the hosts. */
+  /** Returns the host with the given zero-based index. */
   public Host host(int index) {
     return bed.hosts.get(index);
   }
 
-  /** Does something to the engine of a host of its {@link #own}. */
+  /**
+   * Starts, stops, kills, freezes or thaws a host's engine. The hosts must have been created with
+   * {@link #own}.
+   */
   public void engine(Host host, EngineAction action) {
     if (shared) {
       throw new IllegalStateException("other tests use these engines, too");
@@ -128,17 +138,17 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
   public void afterAll(ExtensionContext context) {
     if (!shared && bed != null) {
       bed.close();
-      bed = null; // somebody else may get its number
+      bed = null; // Another test may now reuse the test bed's id.
     }
   }
 
-  /** Skips a test that makes hosts where that cannot be; fails it where {@code CI=true}. */
+  /** Skips the test if this machine cannot run Docker hosts, or fails it if {@code CI=true}. */
   public static void require() {
     Surroundings.require(isPossible(), "Linux and root; see examples/testbed");
     prepare(List.of(script(), "machine"));
   }
 
-  /** What cannot be installed here is lacking, as a right would be. */
+  /** Runs an installation command. A failure skips the test, just as missing privileges do. */
   private static void prepare(List<String> command) {
     String lack = "";
     try {
@@ -164,14 +174,16 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
     throw new IllegalStateException("no examples/testbed above " + Path.of("").toAbsolutePath());
   }
 
-  /** Installs Debian packages that are missing; skips the test where that cannot be. */
+  /** Installs missing Debian packages, and skips the test if that fails. */
   public static void install(String... packages) {
     List<String> command = new ArrayList<>(List.of(script(), "install"));
     command.addAll(List.of(packages));
     prepare(command);
   }
 
-  /** Runs a command of this machine; what it printed, without blanks at the ends. */
+  /**
+   * Runs a command on this machine, and returns its stripped output. Throws if the command fails.
+   */
   public static String run(List<String> command) {
     try {
       Path errors = Files.createTempFile("swarm4j-", ".err");
@@ -200,7 +212,7 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
     }
   }
 
-  /** Hosts that are up. */
+  /** A running test bed. */
   private record Bed(String id, String addresses, List<Host> hosts) implements AutoCloseable {
 
     static Bed up(int count, List<String> arguments) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The Docker hosts of the tests are hosts of their own, which reach each other. */
+/** Checks that the Docker hosts of the test bed are separate hosts that can reach each other. */
 @Tag("integration")
 @Timeout(300)
 class DockerHostsTest {

@@ -9,12 +9,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The rows of the feature table that a test proves, such as {@code @Feature("J17")}, and the
- * acceptance scenarios that it carries out, such as {@code SC-082}. On a class it counts for each
- * of its tests.
+ * Names the rows of the feature table that a test covers, such as {@code @Feature("J17")}, and the
+ * acceptance scenarios that it covers, such as {@code SC-082}. On a class, the annotation applies
+ * to all its tests.
  *
- * <p>At the end of a module's tests {@link FeatureReport} lists what was covered; {@code
- * -Dswarm4j.features=J17,J18} runs the tests of these rows only.
+ * <p>{@link FeatureReport} lists the covered features after a module's tests. Pass {@code
+ * -Dswarm4j.features=J17,J18} to run only the tests of those features.
  */
 @Documented
 @Inherited
@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Tag;
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface Feature {
 
-  /** Identifiers: of rows a capital letter and two digits, of scenarios SC- and three digits. */
+  /**
+   * Returns the ids. A feature id is a capital letter and two digits, and a scenario id is "SC-"
+   * and three digits.
+   */
   String[] value();
 }

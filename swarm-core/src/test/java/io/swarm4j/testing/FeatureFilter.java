@@ -8,14 +8,14 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /**
- * Keeps the tests of the features that the system property {@code swarm4j.features} names, comma
- * separated; without the property, all tests.
+ * Selects the tests of the features in the comma-separated system property {@code
+ * swarm4j.features}. Without the property, all tests run.
  */
 public final class FeatureFilter implements PostDiscoveryFilter {
 
   private final Set<String> wanted = new TreeSet<>();
 
-  /** A filter as the system property says. */
+  /** Creates a filter from the system property. */
   public FeatureFilter() {
     this(System.getProperty("swarm4j.features", ""));
   }

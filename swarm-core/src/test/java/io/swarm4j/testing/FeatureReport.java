@@ -15,13 +15,13 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Adds to two files of a module's build folder whenever a plan of its tests ends: {@code
- * features.txt}, with lines of a feature that a passed test covers (identifier, tab, the tests),
- * and {@code skipped-tests.txt}, which exists only where tests were skipped or aborted, and which
- * fails the build where {@code CI=true}. Several JVMs may write at a time; the build takes both
- * files away before a module's tests begin.
+ * A test listener that appends to two files in the module's build directory when a test plan
+ * finishes. {@code features.txt} has one line per covered feature, with its id, a tab and the
+ * passing tests. {@code skipped-tests.txt} exists only if tests were skipped or aborted, and fails
+ * the build if {@code CI=true}. Several JVMs may write at the same time. The build deletes both
+ * files before a module's tests start.
  *
- * <p>The build folder is the system property {@code swarm4j.build.directory}; without it, as in an
+ * <p>The system property {@code swarm4j.build.directory} names the directory. Without it, as in an
  * IDE, nothing is written.
  */
 public final class FeatureReport implements TestExecutionListener {
@@ -31,7 +31,7 @@ public final class FeatureReport implements TestExecutionListener {
   private final Map<String, Set<String>> failed = new TreeMap<>();
   private final Set<String> skipped = new TreeSet<>();
 
-  /** A report into the build folder that the system property names. */
+  /** Creates a report that writes to the directory in the system property. */
   public FeatureReport() {
     this(Path.of(System.getProperty("swarm4j.build.directory", "")));
   }
@@ -74,7 +74,7 @@ public final class FeatureReport implements TestExecutionListener {
     List<String> lines = new ArrayList<>();
     passed.forEach(
         (id, tests) -> {
-          // One failed repetition of a parameterized test spoils the whole test.
+          // A parameterized test counts only if none of its invocations has failed.
           tests.removeAll(failed.getOrDefault(id, Set.of()));
           if (!tests.isEmpty()) {
             lines.add(id + "\t" + String.join(" ", tests));

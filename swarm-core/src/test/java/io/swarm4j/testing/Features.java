@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 
-/** The feature identifiers that stand at a test method and at the classes around it. */
+/** Collects the {@link Feature} ids of a test method and of its enclosing classes. */
 final class Features {
 
   private static final Pattern ID = Pattern.compile("[A-Z][0-9]{2}|SC-[0-9]{3}");

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A test that gives a parser damaged input, by {@link Mutations}. With {@code
- * -Dswarm4j.fuzz.seconds=600} it goes on for ten minutes.
+ * Marks a test that feeds a parser with input from {@link Mutations}. With {@code
+ * -Dswarm4j.fuzz.seconds=600}, the test runs for ten minutes.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

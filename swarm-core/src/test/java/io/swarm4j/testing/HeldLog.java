@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of one manager that commits when the test says so, and in which leadership comes and goes.
+ * A single manager's log whose commits and leadership are controlled by the test.
  *
- * <p>For use on one thread.
+ * <p>This class is not thread-safe.
  */
 public final class HeldLog implements Log {
   private final int fullEntrySize;
@@ -28,7 +28,10 @@ public final class HeldLog implements Log {
 
   private record Proposal(LogEntry entry, CompletableFuture<@Nullable Void> done) {}
 
-  /** Makes a log that leads as soon as it is open and commits at once until it is held. */
+  /**
+   * Creates a log that becomes the leader when it is opened, and commits immediately until {@link
+   * #hold} is called.
+   */
   public HeldLog(int fullEntrySize) {
     this.fullEntrySize = fullEntrySize;
   }
@@ -39,13 +42,13 @@ public final class HeldLog implements Log {
     gainLeadership();
   }
 
-  /** Lets this manager lead, in a new term. */
+  /** Makes this manager the leader in a new term. */
   public void gainLeadership() {
     leading = true;
     replica().leadershipGained(++term);
   }
 
-  /** Takes leadership away; what waits is never committed. */
+  /** Ends this manager's leadership, and fails all pending proposals. */
   public void loseLeadership() {
     leading = false;
     replica().leadershipLost();
@@ -55,23 +58,23 @@ public final class HeldLog implements Log {
         proposal -> proposal.done.completeExceptionally(new UnavailableException("not committed")));
   }
 
-  /** Commits no more for the time being. */
+  /** Stops committing until {@link #release} is called. */
   public void hold() {
     held = true;
   }
 
-  /** Commits what waits, and from now on everything at once. */
+  /** Commits the pending proposals, and resumes committing immediately. */
   public void release() {
     held = false;
     commitAll();
   }
 
-  /** How many proposals wait. */
+  /** Returns the number of pending proposals. */
   public int waiting() {
     return waiting.size();
   }
 
-  /** What was committed so far. */
+  /** Returns the committed entries. */
   public List<LogEntry> committed() {
     return List.copyOf(committed);
   }

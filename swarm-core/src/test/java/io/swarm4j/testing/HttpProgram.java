@@ -10,13 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The server of the contract as a program of its own; listens on {@code SWARM_TASK_ADDRESS} and the
- * port in its first argument.
+ * Implements {@link TestProgram#SERVER} as a standalone program. It listens on {@code
+ * SWARM_TASK_ADDRESS}, at the port in its first argument.
  */
 public final class HttpProgram {
   private HttpProgram() {}
 
-  /** Serves until it is ended. */
+  /** Serves requests until the process is stopped. */
   public static void main(String[] args) throws IOException {
     InetAddress address = InetAddress.getByName(System.getenv("SWARM_TASK_ADDRESS"));
     try (ServerSocket server = new ServerSocket(Integer.parseInt(args[0]), 50, address)) {
@@ -28,7 +28,7 @@ public final class HttpProgram {
     }
   }
 
-  /** Answers one request, as the contract wants it. */
+  /** Answers one request as {@link TestProgram#SERVER} specifies. */
   private static void serve(Socket connection) {
     try (connection) {
       String request =
@@ -45,7 +45,7 @@ public final class HttpProgram {
               ("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n")
                   .getBytes(StandardCharsets.ISO_8859_1));
     } catch (IOException | InterruptedException gone) {
-      // the client did not wait for the answer
+      // The client did not wait for the response.
     }
   }
 }

@@ -6,7 +6,7 @@ import io.swarm4j.store.State;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The log of a single manager that leads only while the test lets it. */
+/** A single manager's log whose leadership is controlled by the test. */
 public final class LeadershipLog implements Log {
   private Replica replica;
   private long term;
@@ -17,12 +17,12 @@ public final class LeadershipLog implements Log {
     gain();
   }
 
-  /** The manager leads from now on. */
+  /** Makes the manager the leader in a new term. */
   public void gain() {
     replica.leadershipGained(++term);
   }
 
-  /** Nobody leads any more. */
+  /** Ends the manager's leadership. */
   public void lose() {
     replica.leadershipLost();
   }

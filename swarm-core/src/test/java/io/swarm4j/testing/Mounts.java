@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** File systems that a test makes for itself. Needs Linux and root. */
+/** Mounts temporary file systems for tests. This needs Linux and root. */
 public final class Mounts {
 
   private Mounts() {}
 
-  /** Mounts a new file system; skips the test where that cannot be. */
+  /** Mounts a new file system, or skips the test if this process cannot mount. */
   public static void make(String type, Path folder, String options) throws Exception {
     Surroundings.require(
         Files.isWritable(Path.of("/proc/sys/kernel/hostname")),
@@ -19,12 +19,12 @@ public final class Mounts {
     run("mount", "-t", type, "-o", options, "swarm4j-test", folder.toString());
   }
 
-  /** Gives a file system of the type {@code tmpfs} another size, such as {@code 8m}. */
+  /** Changes the size of a {@code tmpfs}, for example to {@code 8m}. */
   public static void resize(Path folder, String size) throws Exception {
     run("mount", "-o", "remount,size=" + size, folder.toString());
   }
 
-  /** Unmounts one. */
+  /** Unmounts a file system. */
   public static void end(Path folder) throws Exception {
     run("umount", "-l", folder.toString());
   }

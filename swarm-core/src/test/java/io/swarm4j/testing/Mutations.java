@@ -7,25 +7,30 @@ import io.swarm4j.time.Chance;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 
-/** Input that is nearly right, the same for the same seed of chance. */
+/** Generates slightly corrupted input for fuzz tests. The same random seed gives the same input. */
 public final class Mutations {
-  /** Most that reading one input may allocate, in bytes; the samples have a few kilobytes. */
+  /**
+   * The maximum number of bytes that parsing one input may allocate. The inputs have only a few
+   * kilobytes.
+   */
   private static final long MAX_BYTES = 64 << 20;
 
   private static final ThreadMXBean THREADS =
-      (ThreadMXBean) ManagementFactory.getThreadMXBean(); // of every JDK that the build runs on
+      // Every JDK that runs this build has this extension.
+      (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private Mutations() {}
 
-  /** Reads one input, and judges what comes of it. */
+  /** Parses one input and checks the outcome. */
   public interface Trial {
     void run() throws Exception;
   }
 
   /**
-   * Tries one input after the other, none of which may take much memory.
+   * Runs a trial repeatedly, and fails if one run allocates too much memory.
    *
-   * @param usual how many; {@code -Dswarm4j.fuzz.seconds=N} goes on for so long instead
+   * @param usual the number of runs; with {@code -Dswarm4j.fuzz.seconds=N}, the trial is repeated
+   *     for that long instead
    */
   public static void repeat(int usual, Trial trial) throws Exception {
     int seconds = seconds(0);
@@ -50,12 +55,15 @@ public final class Mutations {
     }
   }
 
-  /** How long {@code -Dswarm4j.fuzz.seconds=N} lets garbage come; {@code usual} without it. */
+  /** Returns the value of {@code -Dswarm4j.fuzz.seconds}, or {@code usual} if it is not set. */
   public static int seconds(int usual) {
     return Integer.getInteger("swarm4j.fuzz.seconds", usual);
   }
 
-  /** {@code seed} with some bytes changed, and perhaps longer or cut short. */
+  /**
+   * Returns a copy of {@code seed} with some bytes changed, which may also be extended or
+   * truncated.
+   */
   public static byte[] of(byte[] seed, Chance chance) {
     byte[] message = Arrays.copyOf(seed, seed.length + chance.nextInt(3) * chance.nextInt(40));
     for (int i = chance.nextInt(6); i > 0; i--) {

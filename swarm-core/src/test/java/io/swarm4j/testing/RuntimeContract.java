@@ -46,15 +46,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every runtime must do; a subclass provides the runtime and the programs of {@link
- * TestProgram}.
+ * The tests that every {@link Runtime} must pass. A subclass provides the runtime and the programs
+ * of {@link TestProgram}.
  *
- * <p>Commands that tasks must be able to run: {@code sh -c} with {@code echo}, {@code exit}, {@code
- * true}; {@code cat}, which copies its input; {@code sleep}.
+ * <p>Tasks must also be able to execute {@code cat}, {@code sleep}, and {@code sh -c} with {@code
+ * echo}, {@code exit} and {@code true}.
  */
 @Timeout(120)
 public abstract class RuntimeContract {
-  /** Size to which the runtime under test must bound the output that it keeps of a task. */
+  /** The amount of output per task that the runtime under test must be configured to keep. */
   public static final int LOG_BYTES = 64 * 1024;
 
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -73,10 +73,13 @@ public abstract class RuntimeContract {
    */
   protected abstract Runtime open(Time time, Path dir, Map<String, HealthCallback> callbacks);
 
-  /** A spec that runs one of the agreed programs. */
+  /** Returns a spec that runs one of the test programs. */
   protected abstract ContainerSpec program(TestProgram program, String... args);
 
-  /** What the runtime has left behind on the machine, if anything; asked after its close. */
+  /**
+   * Returns the resources that the runtime has left on the machine. This method is called after the
+   * runtime has been closed.
+   */
   protected List<String> leftovers(Path directory) throws Exception {
     return List.of();
   }
@@ -103,22 +106,22 @@ public abstract class RuntimeContract {
     throw new IllegalStateException("broken on purpose");
   }
 
-  /** The runtime under test. */
+  /** Returns the runtime under test. */
   protected final Runtime runtime() {
     return runtime;
   }
 
-  /** A new task of one of the programs, not prepared yet. */
+  /** Creates a container for a test program, without preparing it. */
   protected final Container create(TestProgram program, String... args) {
     return runtime.create(TestTask.of(program(program, args)).context());
   }
 
-  /** Starts a program and waits until it says that it is ready. */
+  /** Starts a test program, and waits until it prints "ready". */
   protected final Container ready(TestProgram program, String... args) throws Exception {
     return ready(TestTask.of(program(program, args)));
   }
 
-  /** Starts a task and waits until it says that it is ready. */
+  /** Starts a task, and waits until it prints "ready". */
   protected final Container ready(TestTask task) throws Exception {
     Container container = runtime.create(task.context());
     await(container.prepare());
@@ -134,7 +137,7 @@ public abstract class RuntimeContract {
     }
   }
 
-  /** Runs a task to its end; its output. */
+  /** Runs a task to successful completion, and returns its output. */
   protected final List<String> run(TestTask task) throws Exception {
     Container container = runtime.create(task.context());
     await(container.prepare());
@@ -156,7 +159,7 @@ public abstract class RuntimeContract {
     }
   }
 
-  /** The outcome of a stage. */
+  /** Waits for a stage, and returns its result or throws its cause. */
   protected static <T> T await(CompletionStage<T> stage) throws Exception {
     try {
       return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);

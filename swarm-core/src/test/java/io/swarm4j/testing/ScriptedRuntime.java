@@ -29,38 +29,42 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A runtime whose containers start at once, run until told otherwise, and behave as its fields say.
+ * A fake runtime whose behaviour the test sets through public fields. By default, containers start
+ * immediately and run until they are stopped.
  *
- * <p>For use on one thread.
+ * <p>This class is not thread-safe.
  */
 public final class ScriptedRuntime implements Runtime {
   private final Loop loop;
   private final Map<TaskId, Scripted> containers = new LinkedHashMap<>();
 
-  /** What the node says of itself. */
+  /** The description that the node reports. */
   public NodeDescription description;
 
-  /** How long containers take to prepare, and to stop. */
+  /** The time that preparing a container takes. */
   public Duration prepareTakes = Duration.ZERO;
 
   public Duration stopTakes = Duration.ZERO;
 
-  /** Outcome of every probe. */
+  /** The result of every probe. */
   public boolean healthy = true;
 
-  /** Probes that fail though {@link #healthy} holds. */
+  /** The probes that fail even if {@link #healthy} is true. */
   public final Set<Probe> failing = new HashSet<>();
 
-  /** Whether probes are never answered. */
+  /** Whether probes never complete. */
   public boolean probesHang;
 
-  /** What failed probes say. */
+  /** The output of failed probes. */
   public String complaint = "";
 
-  /** A health check that the image brings along. */
+  /** The health check that the image defines. */
   public Optional<HealthCheck> imageHealth = Optional.empty();
 
-  /** What the calls fail with, null for success. */
+  /**
+   * The exception that {@link #create} throws, or null to succeed. The following fields do the same
+   * for the other operations.
+   */
   public @Nullable RuntimeException createFails;
 
   public @Nullable RuntimeException describeFails;
@@ -68,16 +72,16 @@ public final class ScriptedRuntime implements Runtime {
   public @Nullable RuntimeException startFails;
   public @Nullable RuntimeException stopFails;
 
-  /** Why nothing can be run, if that is so. */
+  /** The reason why the runtime is unavailable, if it is. */
   public Optional<String> outage = Optional.empty();
 
-  /** When it is known what a previous incarnation has left. */
+  /** Delays the result of {@link #recover} until this future completes. */
   public CompletableFuture<Void> recovery = CompletableFuture.completedFuture(null);
 
-  /** Tasks that were started here, in order. */
+  /** The tasks that were started, in order. */
   public final List<TaskId> started = new ArrayList<>();
 
-  /** How many containers were made, and probes asked for. */
+  /** The number of containers that were created. */
   public int created;
 
   public int probes;
@@ -110,7 +114,7 @@ public final class ScriptedRuntime implements Runtime {
     return container;
   }
 
-  /** Gives back what still runs, as a runtime does whose containers outlive the agent. */
+  /** Returns the running containers, like a runtime whose containers outlive the agent. */
   @Override
   public CompletionStage<List<Container>> recover() {
     List<Container> running = new ArrayList<>();
@@ -126,17 +130,17 @@ public final class ScriptedRuntime implements Runtime {
   @Override
   public void close() {}
 
-  /** Lets a task's program end by itself. */
+  /** Makes a task's program exit with the given code. */
   public void exit(TaskId task, int code) {
     containers.get(task).exit.complete(new Container.Exit(code, false, ""));
   }
 
-  /** Tasks whose program runs. */
+  /** Returns the tasks that are running. */
   public List<TaskId> running() {
     return containers.values().stream().filter(Scripted::isRunning).map(Scripted::task).toList();
   }
 
-  /** Tasks that have left something here, running or not. */
+  /** Returns the tasks whose container has not been removed, whether it is running or not. */
   public List<TaskId> present() {
     return List.copyOf(containers.keySet());
   }

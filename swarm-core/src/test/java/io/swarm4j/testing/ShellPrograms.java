@@ -3,14 +3,17 @@ package io.swarm4j.testing;
 import java.util.List;
 import java.util.Locale;
 
-/** The programs of the contract as shell scripts, for runtimes whose tasks have a POSIX shell. */
+/**
+ * Implements the programs of {@link TestProgram} as shell scripts, for runtimes whose tasks have a
+ * POSIX shell.
+ */
 public final class ShellPrograms {
   private ShellPrograms() {}
 
   /**
-   * The command of a program, to which its arguments are added.
+   * Returns the command for a program. The caller appends the program's arguments.
    *
-   * @throws IllegalArgumentException for the server, which a shell cannot be
+   * @throws IllegalArgumentException for {@link TestProgram#SERVER}, which a shell cannot implement
    */
   public static List<String> command(TestProgram program) {
     return List.of("sh", "-c", script(program), "sh");

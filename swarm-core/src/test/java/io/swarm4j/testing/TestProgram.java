@@ -1,10 +1,13 @@
 package io.swarm4j.testing;
 
-/** The programs that {@link RuntimeContract} asks for; each runtime brings them along. */
+/**
+ * The programs that {@link RuntimeContract} runs. The test of each runtime provides its own
+ * implementations.
+ */
 public enum TestProgram {
-  /** Prints {@code ready}, then runs until it is asked to end, and ends. */
+  /** Prints {@code ready}, and exits when it is asked to stop. */
   SLEEPER,
-  /** Prints {@code ready}, then runs on whatever it is asked. */
+  /** Prints {@code ready}, and ignores requests to stop. */
   STUBBORN,
   /** Prints {@code bye} and exits with the code in its first argument. */
   EXITER,
@@ -19,17 +22,19 @@ public enum TestProgram {
   /** Prints the config whose target is its first argument, and exits. */
   CONFIG,
   /**
-   * Prints {@code out 1}, then {@code err 1} on standard error, and so on up to the number in its
-   * first argument, then {@code ready}, then runs until it is asked to end.
+   * Prints {@code out 1} to standard output and {@code err 1} to standard error, and continues up
+   * to the number in its first argument. It then prints {@code ready}, and exits when it is asked
+   * to stop.
    */
   LINES,
-  /** Prints all byte values but that of the line end as one line, and exits. */
+  /** Prints one line with every byte value except the newline, and exits. */
   BINARY,
   /** Prints {@code line 1} and so on up to its first argument, padded to 100 bytes, and exits. */
   FLOOD,
   /**
-   * Serves HTTP on the port in its first argument: {@code /ok} with 200, {@code /slow} never, all
-   * else with 500; prints {@code ready} once it listens, runs until it is asked to end.
+   * Serves HTTP on the port in its first argument until it is asked to stop. It answers {@code /ok}
+   * with 200, never answers {@code /slow}, and answers all other paths with 500. It prints {@code
+   * ready} once it listens.
    */
   SERVER
 }

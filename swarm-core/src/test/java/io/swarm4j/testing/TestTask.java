@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A task as an agent would hand it to a runtime; mutable until {@link #context}. */
+/** Builds the {@link TaskContext} that an agent would pass to a runtime. */
 public final class TestTask {
   private final Ids ids = new Ids(Chance.unpredictable());
   private final ContainerSpec container;
@@ -57,7 +57,7 @@ public final class TestTask {
     this.env = new TreeMap<>(container.env());
   }
 
-  /** A task that runs {@code container}. */
+  /** Starts building a task that runs {@code container}. */
   public static TestTask of(ContainerSpec container) {
     return new TestTask(container);
   }
@@ -80,7 +80,7 @@ public final class TestTask {
     return this;
   }
 
-  /** Adds a version of a secret or config that reaches only tasks to come. */
+  /** Adds a version of a secret or config whose later versions do not affect the running task. */
   public TestTask file(PayloadVersion version, Payload content) {
     files.add(
         new TaskFile(
@@ -93,78 +93,81 @@ public final class TestTask {
     return this;
   }
 
-  /** Gives it an address on a network of its own. */
+  /** Gives the task an address on a new network. */
   public TestTask address(String ip) {
     return address(ids.network(), ip);
   }
 
-  /** Gives it an address on a network. */
+  /** Gives the task an address on the given network. */
   public TestTask address(NetworkId network, String ip) {
     attachments.add(new Attachment(network, Ip.parse(ip), List.of()));
     return this;
   }
 
-  /** Sets its host name; {@code tester} unless set. */
+  /** Sets the host name. The default is {@code tester}. */
   public TestTask hostname(String name) {
     hostname = name;
     return this;
   }
 
-  /** Sets its slot; 1 unless set. */
+  /** Sets the slot number. The default is 1. */
   public TestTask slot(int number) {
     slot = number;
     return this;
   }
 
-  /** Sets who answers look-ups; nobody unless set. */
+  /** Sets the resolver for the task's name lookups. By default, no name resolves. */
   public TestTask names(NameResolver resolver) {
     names = resolver;
     return this;
   }
 
-  /** Sets limits; none unless set. */
+  /** Sets the resource requirements. By default, there are none. */
   public TestTask resources(ResourceRequirements limits) {
     resources = limits;
     return this;
   }
 
-  /** Gives it units of what its node has. */
+  /** Assigns generic resources of the node to the task. */
   public TestTask assigned(GenericResource... units) {
     assigned = List.of(units);
     return this;
   }
 
-  /** Asks for a network by name; only those that each node has need no address. */
+  /**
+   * Attaches the task to a network by name. Unless the network exists on every node, the task also
+   * needs an {@link #address}.
+   */
   public TestTask on(String network) {
     networks.add(NetworkAttachmentSpec.of(network));
     return this;
   }
 
-  /** Publishes ports; none unless set. */
+  /** Sets the published ports. By default, there are none. */
   public TestTask publish(PortSpec... ports) {
     endpoint = EndpointSpec.publish(ports);
     return this;
   }
 
-  /** The labels of its service. */
+  /** Sets the labels of the task's service. */
   public TestTask labels(Map<String, String> ofService) {
     labels = ofService;
     return this;
   }
 
-  /** Where the output goes. */
+  /** Sets the log driver. */
   public TestTask log(TaskSpec.LogDriver driver) {
     log = driver;
     return this;
   }
 
-  /** Makes its service a fenced one. */
+  /** Makes the task's service fenced. */
   public TestTask fenced() {
     disconnect = new DisconnectPolicy.Fence(Duration.ZERO);
     return this;
   }
 
-  /** The finished task. */
+  /** Builds the task. */
   public TaskContext context() {
     Task task =
         TaskBuilder.builder()

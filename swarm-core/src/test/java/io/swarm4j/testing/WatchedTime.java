@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Real time that knows which threads it has given out, so that a test can see what is left. */
+/** Real time that tracks the threads that it creates, so that a test can detect leaked threads. */
 public final class WatchedTime implements Time {
   private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -36,7 +36,7 @@ public final class WatchedTime implements Time {
     return real.newThreads(prefix + name);
   }
 
-  /** Names of the threads that still run after a short time to end. */
+  /** Returns the names of the threads that are still alive after a short grace period. */
   public List<String> threadsLeft() throws InterruptedException {
     for (Thread thread : alive()) {
       thread.join(2_000);

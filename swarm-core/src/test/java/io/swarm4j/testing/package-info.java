@@ -1,4 +1,4 @@
-/** What the tests of every module share; packed into the test-jar of swarm-core. */
+/** Test fixtures for all modules, which are published in the test-jar of swarm-core. */
 @NullMarked
 package io.swarm4j.testing;
 

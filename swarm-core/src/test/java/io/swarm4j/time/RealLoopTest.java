@@ -92,7 +92,7 @@ class RealLoopTest {
   @Test
   void manyCancelledTimersDoNotKeepTheirTasksFromBeingForgotten() {
     for (int i = 0; i < 100_000; i++) {
-      byte[] load = new byte[10_000]; // a gigabyte in all, were they kept
+      byte[] load = new byte[10_000]; // Retaining all of these would take a gigabyte.
       loop.schedule(Duration.ofHours(1), () -> assertThat(load).isNotEmpty()).cancel();
     }
 
@@ -137,7 +137,8 @@ class RealLoopTest {
 
     Thread closer = new Thread(loop::close);
     closer.start();
-    while (closer.getState() != Thread.State.TIMED_WAITING) { // until it waits for the task
+    // Wait until close() is waiting for the running task.
+    while (closer.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
     }
     leave.countDown();

@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower that is sent entries which it has already, by a leader that this test plays. */
+/** Tests a follower that receives entries that it already has. The test acts as the leader. */
 @Timeout(120)
 @Tag("slow")
 class DuplicateAppendFilterTest {
   private static final long TERM = 1;
 
-  /** The follower stands for no election meanwhile. */
+  /** The timeouts are so long that the follower never starts an election. */
   private static final RaftTiming PATIENT =
       new RaftTiming(Duration.ofMinutes(10), Duration.ofMinutes(10));
 

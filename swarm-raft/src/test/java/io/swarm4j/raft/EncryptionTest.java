@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is on disk can only be read with the keys. */
+/** Checks that the data on disk cannot be read without the keys. */
 @Timeout(180)
 @Tag("slow")
 class EncryptionTest {

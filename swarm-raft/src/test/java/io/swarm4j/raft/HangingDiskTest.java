@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** A manager whose disk hangs says so, and holds up no majority that can write. */
+/**
+ * Checks that a manager whose disk hangs reports the problem, and does not block a majority that
+ * can still write.
+ */
 @Timeout(120)
 @Tag("slow")
 class HangingDiskTest {
@@ -35,7 +38,10 @@ class HangingDiskTest {
     group.close();
   }
 
-  /** Holds a manager's writer in the debug message that Ratis logs before each sync. */
+  /**
+   * Simulates a hanging disk by blocking the manager's log writer in the debug message that Ratis
+   * logs before each sync.
+   */
   private void hang(TestManager manager) {
     logging.addTurboFilter(
         new TurboFilter() {

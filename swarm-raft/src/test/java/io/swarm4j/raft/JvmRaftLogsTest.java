@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A swarm of three managers in one JVM, whose first start was cut short. */
+/** Tests an embedded swarm of three managers whose first start was interrupted. */
 @Tag("slow")
 class JvmRaftLogsTest {
   private static final List<String> ALL = List.of("m1", "m2", "m3");

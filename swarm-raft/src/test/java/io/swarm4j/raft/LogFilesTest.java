@@ -26,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The directory of a stopped manager is read whole, or refused. */
+/** Checks that the directory of a stopped manager is either read completely or rejected. */
 @Timeout(90)
 @Tag("slow")
 class LogFilesTest {
-  /** Three managers: c has missed the second term, and its write. */
+  /** The data of three managers. Manager c has missed the second term and its write. */
   @TempDir private static Path original;
 
   private static RaftOptions options;
@@ -66,7 +66,7 @@ class LogFilesTest {
     return RaftRecovery.plan(directory.resolve(id), KeyVault.open(directory.resolve(id), null));
   }
 
-  /** Leaves a snapshot that ends with the last entry, and no entry; returns its file. */
+  /** Replaces all log entries of a manager by one snapshot, and returns the snapshot's file. */
   private Path compact(String id) throws IOException {
     RecoveryPlan plan = plan(id);
     Path group = directory.resolve(id).resolve(options.group().toString());

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that cannot continue recovers by itself, or says that it has failed. */
+/**
+ * Checks that a member that cannot continue either recovers automatically or reports its failure.
+ */
 @Timeout(60)
 @Tag("slow")
 class MemberFailureTest {
@@ -38,7 +40,7 @@ class MemberFailureTest {
     group.close();
   }
 
-  /** A newcomer that gets a snapshot under a key that it does not have. */
+  /** Adds a member that receives a snapshot encrypted with a key that it does not have. */
   private TestManager joinAfterRotation(Supplier<KeyRing> keys) throws Exception {
     leader.log.rotateKeys().toCompletableFuture().get();
     for (int i = 1; group.hasEntriesOfTheBeginning("a"); i++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managers come and go one at a time, and never below a quorum. */
+/** Checks that managers join and leave one at a time, and that no change loses the quorum. */
 @Timeout(180)
 @Tag("slow")
 class MembershipTest {

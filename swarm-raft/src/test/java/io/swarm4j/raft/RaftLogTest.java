@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managers of one JVM agree on what was written. */
+/** Tests the replication of the log between managers in one JVM. */
 @Timeout(180)
 @Tag("slow")
 class RaftLogTest {
@@ -187,7 +187,7 @@ class RaftLogTest {
     assertThat(plan.lastIndex()).as("the term, two for each member, one write").isEqualTo(5);
   }
 
-  /** Manager a leads, and no timeout ends that. */
+  /** Starts a group that manager a leads, with timeouts so long that it stays the leader. */
   private TestManager leaderOfPatientGroup(String... followers) throws Exception {
     group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofMillis(50))).found("a");
     TestManager leader = group.awaitLeader();

@@ -34,7 +34,7 @@ class RaftSnapshotsTest {
         seal, new RealTime().newThreads("snapshot"), after, time::now, compactions::release);
   }
 
-  /** A state that cannot be read before somebody lets it go. */
+  /** A replica whose {@code state()} blocks until the test releases it. */
   private static final class HeldReplica implements Log.Replica {
     final CountDownLatch asked = new CountDownLatch(1);
     final CountDownLatch released = new CountDownLatch(1);
@@ -90,7 +90,7 @@ class RaftSnapshotsTest {
 
     snapshots.applied(TermIndex.valueOf(1, 1), 1, 10, replica);
 
-    snapshots.close(); // would wait for one that had begun
+    snapshots.close(); // This would wait for a snapshot that had started.
     assertThat(replica.asked.getCount()).isEqualTo(1);
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What remains after the loss of a majority, of a disk, or of everything but a backup. */
+/** Tests recovery after the loss of a majority, of one disk, or of everything except a backup. */
 @Timeout(180)
 @Tag("slow")
 class RecoveryTest {
@@ -283,7 +283,10 @@ class RecoveryTest {
     }
   }
 
-  /** The last number in a file's name; that of the segment that is being written is none. */
+  /**
+   * Returns the last number in a file's name, or {@code Long.MAX_VALUE} for the segment in
+   * progress.
+   */
   private static long lastIndex(Path file) {
     String number = file.getFileName().toString().replaceAll(".*\\D", "");
     return number.isEmpty() ? Long.MAX_VALUE : Long.parseLong(number);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A machine that is busy, or a long collection of garbage, holds up a whole JVM for a while. */
+/** Tests pauses of a whole JVM, as a busy machine or a long garbage collection causes them. */
 @Timeout(90)
 @Tag("slow")
 class StandstillTest {
@@ -18,7 +18,7 @@ class StandstillTest {
 
   @TempDir Path directory;
 
-  /** A manager that leads, and tells how often it has lost that once it is asked to. */
+  /** A program that runs a leader, and prints on request how often it has lost its leadership. */
   static final class Leading {
     public static void main(String[] args) throws Exception {
       try (TestGroup group = new TestGroup(Path.of(args[0]))) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managers that reach each other over gRPC. */
+/** Tests managers that communicate over gRPC. */
 @Timeout(180)
 @Tag("slow")
 class TcpTest {
@@ -48,7 +48,10 @@ class TcpTest {
     }
   }
 
-  /** A manager at an address that all are told of. */
+  /**
+   * Returns the options of a manager at the given address, and adds that address to all address
+   * books.
+   */
   private RaftOptions at(InetSocketAddress address, String id, String... founders) {
     AddressBook book = books.computeIfAbsent(id, first -> new AddressBook());
     books.values().forEach(each -> each.put(id, address));
@@ -65,7 +68,7 @@ class TcpTest {
     }
   }
 
-  /** Until it works: the leader may change in between on a slow machine. */
+  /** Adds a member, and retries because the leader can change on a slow machine. */
   private void add(String id) throws Exception {
     for (boolean added = false; !added; ) {
       added =
@@ -114,20 +117,22 @@ class TcpTest {
     long beforeWrite = System.nanoTime();
     group.get("a").writeAndAwait("web");
     while (leader.unconfirmedFor().toNanos() > System.nanoTime() - beforeWrite) {
-      Thread.yield(); // the commit can overtake the note of the answer that has caused it
+      Thread.yield(); // The commit can complete before the follower's response is recorded.
     }
     assertThat(group.get("b").log.unconfirmedFor()).isGreaterThan(Duration.ofHours(1));
 
     group.stop("b");
     long afterStop = System.nanoTime();
-    group.start(at(freeAddress(), "c")); // takes a while, and has no vote
+    // This only lets some time pass. The new manager has no vote.
+    group.start(at(freeAddress(), "c"));
     long alone = Duration.ofNanos(System.nanoTime() - afterStop).toMillis();
     assertThat(leader.unconfirmedFor().toMillis()).isGreaterThanOrEqualTo(alone);
   }
 
   @Test
   void anElectionBeginsWithoutATimeoutWhenTheLeaderEnds() throws Exception {
-    // The leader needs heartbeats: an appender of Ratis that misses a signal sleeps until the next.
+    // The leader needs heartbeats, because a Ratis appender that misses a signal sleeps until the
+    // next heartbeat.
     group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));
     found("a");
     group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));
@@ -143,7 +148,8 @@ class TcpTest {
 
     group.stop("a");
 
-    // On a busy machine both stand at the same moment, and only a timeout would decide.
+    // On a busy machine both followers can become candidates at once, and only a timeout would
+    // break the tie.
     TestManager follower = group.get("b");
     follower.await("an election", copy -> !copy.log.leader().orElse("").equals("a"));
     assertThat(follower.log.leader().orElse("")).isIn("b", "c", "");

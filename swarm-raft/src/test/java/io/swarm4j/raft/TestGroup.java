@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** Managers of one JVM, each with a directory of its own. */
+/** A Raft group of managers in one JVM, each with its own directory. */
 final class TestGroup implements AutoCloseable {
-  /** Tests wait for elections. */
+  /** Short timeouts, because tests have to wait for elections. */
   static final RaftTiming QUICK = new RaftTiming(Duration.ofMillis(300), Duration.ofMillis(50));
 
   final TestNetwork network = new TestNetwork();
@@ -66,7 +66,7 @@ final class TestGroup implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Starts a new group of these managers. */
+  /** Starts a new group with the given managers as its founders. */
   TestGroup found(String... ids) {
     for (String id : ids) {
       start(options(id, ids));
@@ -80,7 +80,7 @@ final class TestGroup implements AutoCloseable {
     return manager.open();
   }
 
-  /** Starts a manager with what is on its disk. */
+  /** Starts a manager from its existing directory. */
   TestManager restart(String id) {
     return start(options(id));
   }
@@ -117,14 +117,17 @@ final class TestGroup implements AutoCloseable {
     }
   }
 
-  /** Waits until every manager has a service. A manager that never had an entry elects nobody. */
+  /**
+   * Waits until every manager has the service. A manager that has never received an entry takes no
+   * part in elections.
+   */
   void awaitOnAll(String service) throws Exception {
     for (TestManager manager : all()) {
       manager.await("service " + service, copy -> copy.has(service));
     }
   }
 
-  /** Whether a manager's log still begins with the first entry of all. */
+  /** Checks whether a manager's log still contains the very first entry. */
   boolean hasFirstEntry(String id) {
     return hasFile(id, "log_(inprogress_0|0-\\d+)");
   }
@@ -138,12 +141,14 @@ final class TestGroup implements AutoCloseable {
     }
   }
 
-  /** Whether a file of a manager's log still begins with one of the first few entries. */
+  /**
+   * Checks whether a manager still has a log segment that starts at one of the first few entries.
+   */
   boolean hasEntriesOfTheBeginning(String id) {
     return hasFile(id, "log_(inprogress_[0-5]|[0-5]-\\d+)");
   }
 
-  /** One of those that do not lead. */
+  /** Returns a manager that is not the leader. */
   TestManager follower() throws Exception {
     TestManager leader = awaitLeader();
     return managers.values().stream().filter(one -> one != leader).findFirst().orElseThrow();
@@ -158,7 +163,7 @@ final class TestGroup implements AutoCloseable {
     managers.clear();
   }
 
-  /** Each takes up to a second. */
+  /** Closes the managers in parallel, because each can take up to a second. */
   static void closeTogether(List<TestManager> managers) {
     managers.stream()
         .map(one -> CompletableFuture.runAsync(one::close, work -> new Thread(work).start()))

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** A manager's log and its copy of the state, without the manager. */
+/** A Raft log with a minimal replica of the state, without a manager's other components. */
 final class TestManager implements Log.Replica, AutoCloseable {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -48,17 +48,20 @@ final class TestManager implements Log.Replica, AutoCloseable {
     return log.id();
   }
 
-  /** Proposes a service of that name on the newest state. */
+  /** Proposes an entry that creates a service with the given name. */
   CompletionStage<Void> write(String name) {
     return log.propose(entry(name));
   }
 
-  /** What {@link #write} proposes, under the newest leadership that this manager had. */
+  /**
+   * Returns the entry that {@link #write} proposes, in the last term in which this manager was the
+   * leader.
+   */
   LogEntry entry(String name) {
     return entry(ServiceSpec.of(name, "image"));
   }
 
-  /** An entry that creates a service. */
+  /** Returns an entry that creates the service. */
   synchronized LogEntry entry(ServiceSpec spec) {
     StoreTransaction tx = new StoreTransaction(state, NOW, Integer.MAX_VALUE);
     Service service = tx.put(Service.create(new ServiceId(1, spec.name().hashCode()), spec));
@@ -125,7 +128,7 @@ final class TestManager implements Log.Replica, AutoCloseable {
     notifyAll();
   }
 
-  /** Why the log has ended by itself; null if it has not. */
+  /** Returns the reason why the log has failed, or null if it has not. */
   synchronized UnavailableException failure() {
     return failure;
   }
@@ -159,7 +162,7 @@ final class TestManager implements Log.Replica, AutoCloseable {
     return state().serviceNamed(service) != null;
   }
 
-  /** Waits for something to become true of this manager. */
+  /** Waits until the condition holds for this manager. */
   synchronized void await(String what, Predicate<TestManager> condition) throws Exception {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.test(this)) {
@@ -167,7 +170,8 @@ final class TestManager implements Log.Replica, AutoCloseable {
       if (left <= 0) {
         throw new AssertionError(id() + ": " + what + " did not happen in " + TIMEOUT);
       }
-      wait(Math.min(left, 50)); // some conditions are not of the replica, and nobody notifies then
+      // Poll as well, because no notification arrives for conditions outside the replica.
+      wait(Math.min(left, 50));
     }
   }
 

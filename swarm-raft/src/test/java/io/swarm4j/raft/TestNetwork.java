@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.RaftServer;
 
-/** A network in which members can be cut off. */
+/** An in-JVM network in which members can be partitioned from the group. */
 final class TestNetwork extends JvmNetwork {
   private final Set<String> cut = ConcurrentHashMap.newKeySet();
 

@@ -18,7 +18,7 @@ import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Filters and scorers of users, and the choice of a strategy. */
+/** Tests user-defined filters and scorers, and the choice of a placement strategy. */
 class ExtensionsTest {
 
   @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which nodes a task may run on at all. */
+/** Tests which nodes are eligible for a task. */
 class FiltersTest {
   private final World world = new World();
 

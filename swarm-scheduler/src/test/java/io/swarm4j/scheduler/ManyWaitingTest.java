@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Of the services that wait, a change wakes those that it concerns, and only those. */
+/**
+ * Checks that a change makes the scheduler retry exactly those waiting services that it affects.
+ */
 class ManyWaitingTest {
   private static final int SERVICES = 7;
 
   private final Set<String> asked = new HashSet<>();
 
-  /** Refuses the services whose names begin with "waits", and notes them. */
+  /** A filter that rejects and records the services whose names start with "waits". */
   private final Filter noting =
       new Filter() {
         @Override

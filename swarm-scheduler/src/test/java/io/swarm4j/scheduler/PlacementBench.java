@@ -49,7 +49,10 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How much CPU time decisions take; each line gives min, median and max of several samples. */
+/**
+ * Measures the CPU time of placement decisions. Each line of output gives the minimum, median and
+ * maximum of several samples.
+ */
 public final class PlacementBench {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final int SAMPLES = 9;
@@ -58,7 +61,7 @@ public final class PlacementBench {
 
   private PlacementBench() {}
 
-  /** Runs all, or those whose names are given. */
+  /** Runs the named benchmarks, or all of them if no name is given. */
   public static void main(String[] names) {
     PlacementBench bench = new PlacementBench();
     List<String> wanted = Arrays.asList(names);
@@ -254,7 +257,9 @@ public final class PlacementBench {
         });
   }
 
-  /** Each service is near one, apart from another, and even over the zones. */
+  /**
+   * Measures services that each have an affinity, an anti-affinity and an even spread over zones.
+   */
   private void rules() {
     int tasks = 100_000;
     View view =
@@ -269,7 +274,8 @@ public final class PlacementBench {
                         .withAffinity(Affinity.apart("s" + (i == 1 ? 99 : i - 1)))
                         .withTopology(TopologyLimit.skew("node.labels.zone", 1)));
     List<Service> services = new ArrayList<>(view.services());
-    services.sort(Comparator.comparing(Service::name)); // the one that others are near first
+    // Place s0 first, because the other services must be near it.
+    services.sort(Comparator.comparing(Service::name));
     int[] decided = new int[tasks];
     report(
         "rules-100k-5k",
@@ -287,7 +293,7 @@ public final class PlacementBench {
         });
   }
 
-  /** Why no node of a large swarm takes a task, and what would help. */
+  /** Measures explaining why no node of a large swarm accepts a task, including the remedies. */
   private void explain() {
     View view =
         swarm(
@@ -306,9 +312,9 @@ public final class PlacementBench {
   }
 
   /**
-   * Steady churn in a swarm that is nearly full: a task ends somewhere, another one is placed.
+   * Measures steady churn in a nearly full swarm, where one task is placed whenever another ends.
    *
-   * @param tight whether tasks are so large that most nodes have no room for another one
+   * @param tight whether tasks are so large that most nodes have no room for another task
    */
   private void placeOne(boolean tight) {
     for (int nodes : new int[] {1_000, 10_000}) {
@@ -360,7 +366,9 @@ public final class PlacementBench {
     }
   }
 
-  /** The reconciler with the store, from pending tasks to assigned ones, without a log. */
+  /**
+   * Measures the scheduler together with the store, from pending to assigned tasks, without a log.
+   */
   private void turns(int tasks, int nodes) {
     View empty = swarm(nodes, tasks / 1_000, i -> reserving(i, Placement.ANYWHERE));
     StoreTransaction filling = new StoreTransaction(empty, NOW, Integer.MAX_VALUE);
@@ -381,7 +389,7 @@ public final class PlacementBench {
     }
   }
 
-  /** Runs a scheduler until it wants no more turns. */
+  /** Runs a scheduler until it requests no further turn. */
   private static final class Turns implements Control {
     private final int entry;
     private boolean again;
@@ -390,7 +398,7 @@ public final class PlacementBench {
       this.entry = entry;
     }
 
-    /** Returns the bytes that were allocated. */
+    /** Schedules all tasks, and returns the number of bytes that this thread has allocated. */
     long run(View start, int tasks) {
       var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
       long before = threads.getCurrentThreadAllocatedBytes();
@@ -456,7 +464,7 @@ public final class PlacementBench {
     void run(T subject);
   }
 
-  /** What this thread has used, whatever else the machine does. */
+  /** Returns the CPU time of this thread, which does not depend on the machine's load. */
   private static long cpuTime() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }

@@ -24,13 +24,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What holds for every swarm: placement against the rules in their plainest form, on random swarms.
+ * Compares the placement engine with the naive reference {@link PlainPlacement}, and checks
+ * invariants, on random swarms.
  */
 @Tag("slow")
 class PlacementRulesTest {
   private static final int SWARMS = 120;
 
-  /** Swarms that are compared with the plain rules, some 170 decisions in each; more on request. */
+  /**
+   * The number of swarms to compare, with about 170 decisions each. The system property can raise
+   * it.
+   */
   private static final int COMPARED = Integer.getInteger("swarm4j.compared.swarms", 40);
 
   @Test
@@ -151,7 +155,10 @@ class PlacementRulesTest {
     }
   }
 
-  /** Shows an engine the swarm in another order, with nodes and tasks that came and went. */
+  /**
+   * Feeds the swarm to an engine in a different order, with additional nodes and tasks that are
+   * removed again.
+   */
   private static void grow(PlacementEngine engine, RandomSwarm swarm) {
     List<Node> nodes = new ArrayList<>(swarm.view.nodes());
     Collections.reverse(nodes);
@@ -171,7 +178,8 @@ class PlacementRulesTest {
               .withServiceId(task.serviceId());
       engine.apply(new Change(null, before), swarm.view);
       engine.apply(new Change(before, task), swarm.view);
-      engine.apply(new Change(before, task), swarm.view); // seen twice, counted once
+      // A repeated change must be counted only once.
+      engine.apply(new Change(before, task), swarm.view);
     }
     engine.apply(new Change(visitor, null), swarm.view);
     engine.apply(new Change(guest, null), swarm.view);

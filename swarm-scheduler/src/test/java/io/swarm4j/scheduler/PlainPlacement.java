@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * The rules of placement in their plainest form: for every task it looks at all nodes and all
- * tasks. What the engine must agree with.
+ * A naive reference implementation of placement, which scans all nodes and tasks for each decision.
+ * The real engine must agree with it.
  */
 final class PlainPlacement {
   private final View view;
@@ -38,7 +38,7 @@ final class PlainPlacement {
     view.tasks().forEach(task -> seen.add(task.serviceId()));
   }
 
-  /** The node for a task, which it is counted on from now on; null if there is none. */
+  /** Chooses a node for the task and counts the task there. Returns null if no node fits. */
   NodeId place(Task task) {
     ServiceSpec spec = view.specOf(task);
     seen.add(task.serviceId());
@@ -71,7 +71,7 @@ final class PlainPlacement {
     return best.id();
   }
 
-  /** A task has ended. */
+  /** Releases the resources of a task that has ended. */
   void end(Task task) {
     held.removeIf(other -> other.id().equals(task.id()));
   }
@@ -98,7 +98,10 @@ final class PlainPlacement {
         && (most == 0 || count(node, each -> each.serviceId().equals(service) ? 1 : 0) < most);
   }
 
-  /** Whether so much is free on a node, and left by what is reserved for the system. */
+  /**
+   * Checks whether the node has this much CPU and memory free, after subtracting the reservation
+   * for the system.
+   */
   boolean holds(Node node, long cpu, long memory) {
     Resources total = node.description().resources();
     boolean reserving = node.spec().labels().containsKey("swarm4j.reserved.cpus");

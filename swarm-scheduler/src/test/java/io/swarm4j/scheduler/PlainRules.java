@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The rules towards other tasks in their plainest form: each question counts all tasks anew. */
+/**
+ * A naive reference implementation of affinity and topology rules, which recounts all tasks for
+ * each decision.
+ */
 final class PlainRules {
   private final View view;
   private final List<Task> tasks;
@@ -31,8 +34,10 @@ final class PlainRules {
   private final Map<Node, Integer> wishes = new IdentityHashMap<>();
 
   /**
-   * @param tasks all that hold a node
-   * @param seen services that have, or had, any task
+   * Creates the rules for placing one task.
+   *
+   * @param tasks all tasks that occupy a node
+   * @param seen the services that have or once had a task
    */
   PlainRules(
       View view,
@@ -111,7 +116,7 @@ final class PlainRules {
         && leavesRoom(circle, rule.attribute(), node);
   }
 
-  /** Whether each of the others that has no task yet finds a place around the node. */
+  /** Checks whether each partner service that has no task yet would still fit near the node. */
   private boolean leavesRoom(Set<String> circle, String attribute, Node node) {
     NodeAttribute by = NodeAttribute.of(attribute);
     Resources own = spec.task().resources().reserved();
@@ -161,7 +166,10 @@ final class PlainRules {
     return byValue(service, attribute).getOrDefault(value, 0);
   }
 
-  /** Wanted tasks of a service by the values of an attribute, counted once for each task placed. */
+  /**
+   * Counts the service's desired tasks by the value of a node attribute. The result is cached for
+   * this placement.
+   */
   private Map<String, Integer> byValue(String service, String attribute) {
     return counts.computeIfAbsent(
         service + " by " + attribute,
@@ -180,7 +188,7 @@ final class PlainRules {
     return task.isDesiredAlive() && view.specOf(task).name().equals(service);
   }
 
-  /** Services that tasks of a service must be near, be it by way of others. */
+  /** Returns the services that the given service must be near, directly or transitively. */
   private Set<String> nearBy(String service) {
     Set<String> found = new HashSet<>();
     Set<String> open = Set.of(service);

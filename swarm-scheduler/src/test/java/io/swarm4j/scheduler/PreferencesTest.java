@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Spreading over the values of labels. */
+/** Tests spread preferences over node labels. */
 class PreferencesTest {
   private final World world = new World();
 
@@ -111,7 +111,7 @@ class PreferencesTest {
     assertThat(world.spread(web)).isEqualTo(Map.of("a0", 1, "b0", 1, "b1", 1));
   }
 
-  /** Tasks by the first letters of their nodes' names. */
+  /** Counts the service's tasks by the first letters of their node's name. */
   private Map<String, Integer> byBranch(Service service, int letters) {
     Map<String, Integer> counts = new TreeMap<>();
     world

@@ -40,8 +40,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A swarm that follows from a seed: nodes, services of all kinds, and tasks that run or have
- * failed.
+ * A random swarm that is generated from a seed, with nodes, services of all kinds, and running or
+ * failed tasks.
  */
 final class RandomSwarm {
   static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -52,7 +52,7 @@ final class RandomSwarm {
   final List<Service> services = new ArrayList<>();
   final View view;
 
-  /** Whether the first services have to be near each other. */
+  /** Whether the services s1 and s2 require each other as neighbours. */
   private final boolean isCircular;
 
   RandomSwarm(long seed) {
@@ -162,7 +162,10 @@ final class RandomSwarm {
         .build();
   }
 
-  /** Rules for half of the services, so that the others meet those that are about them. */
+  /**
+   * Adds rules to only half of the services, so that services without rules are also the target of
+   * other services' rules.
+   */
   private void addRules(PlacementBuilder placement) {
     if (chance.withProbability(0.5)) {
       return;

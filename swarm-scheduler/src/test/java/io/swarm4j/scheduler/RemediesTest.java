@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What stands in the way on each node, with amounts, and which change would help. */
+/** Tests the reasons that each node gives for rejecting a task, and the suggested remedies. */
 class RemediesTest {
   private static final long GIB = World.GIB;
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tasks that have rules towards others, while tasks and nodes come and go. */
+/** Tests affinity and topology rules while tasks and nodes are added and removed. */
 class RulesTest {
   private static final String ZONE = "node.labels.zone";
 

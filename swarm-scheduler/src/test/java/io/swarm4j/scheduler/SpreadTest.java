@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Which node gets the next task if several could. */
+/** Tests which node gets the next task if several nodes are eligible. */
 class SpreadTest {
   private final World world = new World();
 

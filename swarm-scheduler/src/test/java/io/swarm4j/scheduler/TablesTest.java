@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
-/** The tables under the scheduler against those of the JDK. */
+/** Compares the scheduler's specialized collections with those of the JDK. */
 class TablesTest {
   private final Chance chance = Chance.seeded(11);
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tasks that find no node: what they are told, and when they are tried again. */
+/** Tests the status of tasks that fit on no node, and when they are retried. */
 class WaitingTest {
   private static final String ELSEWHERE = "node.hostname==w4";
 

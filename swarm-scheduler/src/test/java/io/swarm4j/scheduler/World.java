@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A small swarm for tests: a store, a clock that is set by hand, and one scheduler that leads. */
+/** A minimal environment for scheduler tests, with a store, a manual clock and one scheduler. */
 final class World implements Control {
   static final long GIB = 1L << 30;
 
@@ -53,7 +53,7 @@ final class World implements Control {
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   View view = View.EMPTY;
 
-  /** Tasks that the scheduler wrote in its last turn. */
+  /** The number of writes that the scheduler made in response to the last change. */
   int written;
 
   World() {
@@ -69,7 +69,7 @@ final class World implements Control {
     lead(options);
   }
 
-  /** Another leader takes over, which knows nothing but the store. */
+  /** Replaces the scheduler, as a leader change does. The new scheduler knows only the store. */
   void lead(PlacementOptions options) {
     scheduler = new Scheduler(options);
     StoreTransaction tx = new StoreTransaction(view, now, fullSize);
@@ -77,7 +77,7 @@ final class World implements Control {
     settle(tx);
   }
 
-  /** Changes something, and lets the scheduler follow until it is done. */
+  /** Applies a change, and runs the scheduler until it is idle. */
   void change(Consumer<Transaction> edit) {
     StoreTransaction tx = new StoreTransaction(view, now, fullSize);
     edit.accept(tx);
@@ -111,7 +111,7 @@ final class World implements Control {
     }
   }
 
-  /** A worker with 4 CPUs and 8 GiB that is ready. */
+  /** Adds a ready worker with 4 CPUs and 8 GiB of memory. */
   NodeId node(String name) {
     return node(name, Map.of(), Resources.of(4, 8 * GIB));
   }
@@ -168,14 +168,14 @@ final class World implements Control {
     return view.service(service.id());
   }
 
-  /** A service with so many replicas, all pending. */
+  /** Creates a service with the given number of pending tasks, and runs the scheduler. */
   Service run(ServiceSpec spec, int replicas) {
     Service service = service(spec);
     scale(service, replicas);
     return service;
   }
 
-  /** Adds pending tasks up to so many. */
+  /** Adds pending tasks until the service has the given number. */
   void scale(Service service, int replicas) {
     change(
         tx -> {
@@ -189,7 +189,7 @@ final class World implements Control {
     return task(service, new SlotKey.Numbered(slot), null);
   }
 
-  /** A pending task of a global service. */
+  /** Returns a pending task of a global service for the given node. */
   Task pendingOn(Service service, String node) {
     NodeId id = nodes.get(node);
     return task(service, new SlotKey.OnNode(id), id);
@@ -223,7 +223,7 @@ final class World implements Control {
     change(tx -> tx.delete(task.id()));
   }
 
-  /** A service's tasks by slot. */
+  /** Returns the service's tasks, ordered by slot. */
   List<Task> tasks(Service service) {
     List<Task> tasks = new ArrayList<>(view.tasksOf(service.id()));
     tasks.sort(Comparator.comparing(Task::slot).thenComparing(Task::id));
@@ -242,12 +242,15 @@ final class World implements Control {
     return task(service).status().err();
   }
 
-  /** Names of the nodes of a service's tasks, by slot; {@code -} for none. */
+  /**
+   * Returns the node name of each of the service's tasks, ordered by slot, with {@code -} for an
+   * unassigned task.
+   */
   List<String> places(Service service) {
     return tasks(service).stream().map(task -> name(task.nodeId())).toList();
   }
 
-  /** How many wanted tasks of the service each node has. */
+  /** Returns the number of the service's live tasks on each node. */
   Map<String, Integer> spread(Service service) {
     Map<String, Integer> counts = new TreeMap<>();
     nodes.keySet().forEach(name -> counts.put(name, 0));

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The in-JVM runtime does what every runtime must do. */
+/** Runs the runtime contract tests against the in-JVM runtime. */
 class JvmRuntimeContractTest extends RuntimeContract {
 
   @Override
@@ -109,7 +109,7 @@ class JvmRuntimeContractTest extends RuntimeContract {
       try {
         killed.await();
       } catch (InterruptedException ignored) {
-        // stubborn on purpose
+        // This program deliberately ignores interrupts.
       }
     }
   }

@@ -231,7 +231,7 @@ class JvmRuntimeTest {
       try {
         latch.await();
       } catch (InterruptedException ignored) {
-        // this is what the test is about
+        // The test needs a task that ignores interrupts.
       }
     }
   }
@@ -283,7 +283,8 @@ class JvmRuntimeTest {
 
     await(container.stop(LONG));
 
-    assertThat(await(container.exit()).code()).isIn(0, 143); // 0 if it saw the stop first
+    // The code is 0 if the task noticed the stop before the interrupt.
+    assertThat(await(container.exit()).code()).isIn(0, 143);
   }
 
   @Test
@@ -446,7 +447,10 @@ class JvmRuntimeTest {
     assertThat(sick.exit().toCompletableFuture()).isNotDone();
   }
 
-  /** Probes that were given up hold their places until their code returns. */
+  /**
+   * Repeats a probe until the runtime accepts it. A probe that has timed out blocks new probes
+   * until its code returns.
+   */
   private static Container.ProbeResult probeOnceFree(Container container, Probe probe)
       throws Exception {
     Container.ProbeResult result = await(container.probe(probe, LONG));
@@ -464,7 +468,7 @@ class JvmRuntimeTest {
         released.await();
         interrupted = false;
       } catch (InterruptedException ignored) {
-        // as code does that means no good
+        // This simulates code that ignores interrupts.
       }
     }
     return true;

@@ -37,7 +37,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A task has ended when its threads have, and ends no threads of others. */
+/**
+ * Checks that a task ends only when its threads have ended, and that stopping it affects no other
+ * threads.
+ */
 @Timeout(60)
 class TaskThreadsTest {
   private final RealTime time = new RealTime();
@@ -187,7 +190,7 @@ class TaskThreadsTest {
     if (List.of(Start.THREAD, Start.NAMED_DAEMON, Start.THREAD_OF_A_THREAD).contains(start)) {
       assertThat(thread.isAlive() && !thread.isInterrupted()).isTrue();
     } else {
-      thread.join(); // a hook has only told it to end
+      thread.join(); // A hook only asks the thread to stop, so wait for it.
     }
   }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A manager that does not lead, and whose leader's answers do not come. */
+/** Tests a follower that forwards requests to a leader whose responses do not arrive. */
 class ForwarderTest {
   private static final long SEED = 5;
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -279,15 +279,15 @@ class ForwarderTest {
 
     @Override
     public void lost() {
-      // nothing is open
+      // There is nothing to close.
     }
   }
 
-  /** Delivers nothing. */
+  /** A follower's log that never delivers an entry. */
   private static final class Follower implements Log {
     @Override
     public void open(Replica replica) {
-      // nothing is there
+      // There is nothing to replay.
     }
 
     @Override
@@ -302,7 +302,7 @@ class ForwarderTest {
 
     @Override
     public void close() {
-      // nothing is held
+      // There is nothing to release.
     }
   }
 }

@@ -17,7 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What the member with instance 1 concludes from the answers at a, b, c and d; null is silence. */
+/**
+ * Tests the decisions that the member with instance id 1 derives from the responses of the
+ * addresses a, b, c and d. A null response means that the address did not answer.
+ */
 class SurveyTest {
   private MemberList members = MemberList.of(List.of("c", "a", "b"));
 

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What is marked with a feature level takes an older form below it, or is refused. */
+/**
+ * Checks that a value marked with a feature level is converted to an older form below that level,
+ * or rejected.
+ */
 class FeatureLevelTest {
   private final RecordCodec codec = RecordCodec.create();
 
@@ -44,7 +47,7 @@ class FeatureLevelTest {
       @SinceLevel(value = 2, instead = SinceLevel.NOTHING) String note,
       @SinceLevel(2) int budget) {}
 
-  /** Counts how often a component is looked at. */
+  /** Counts how often a record component is read. */
   private static final AtomicInteger LOOKS = new AtomicInteger();
 
   record Note(String text) {

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** GraalVM's native-image keeps of a class what the code asks for by reflection only if told so. */
+/**
+ * Checks that the native-image hints list every class that the codec reads by reflection. GraalVM
+ * would otherwise drop their metadata.
+ */
 class NativeImageHintsTest {
   private static final Path HINTS =
       Path.of("src/main/resources/META-INF/native-image/io.swarm4j/swarm-core/reflect-config.json");

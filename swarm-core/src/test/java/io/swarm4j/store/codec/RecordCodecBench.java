@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Speed and size of {@link RecordCodec} on a record of ten components and on a task. */
+/**
+ * Measures the speed and output size of {@link RecordCodec} for a record with ten components and
+ * for a task.
+ */
 final class RecordCodecBench {
   private static final int ROUNDS = 500_000;
   private static final int SAMPLES = 9;

@@ -175,7 +175,7 @@ class RecordCodecTest {
         .isInstanceOf(UnsupportedOperationException.class);
   }
 
-  /** What is on disk must stay readable: if this test fails, the change breaks all stored data. */
+  /** Pins the byte format. If this test fails, the change makes all stored data unreadable. */
   @Test
   void bytesOfTheFormatNeverChange() {
     assertThat(hex(Key.class, new Key(1, -2))).isEqualTo("03" + "03" + "02" + "03");
@@ -300,7 +300,7 @@ class RecordCodecTest {
 
   @Test
   void hostileLengthsAllocateNothing() {
-    // a record with one component, whose length or count says two billion
+    // These records have one component whose length or count claims two billion.
     byte[] text = HexFormat.of().parseHex("06" + "01" + "ffffffff07");
     assertThatThrownBy(() -> codec.decode(Tree.class, text))
         .isInstanceOf(CorruptDataException.class)
@@ -331,7 +331,7 @@ class RecordCodecTest {
 
     EncodeBuffer hostile = new EncodeBuffer();
     for (int rest = 50_000; rest > 0; rest--) {
-      hostile.writeVarint(rest * 10L); // longer than all that follows
+      hostile.writeVarint(rest * 10L); // Each claimed length exceeds that of the nested data.
       hostile.writeByte(2);
       hostile.writeVarint(2);
     }
@@ -409,7 +409,7 @@ class RecordCodecTest {
 
   @Test
   void namesWithTheSameTagAreRefusedWhenTheCodecIsMade() {
-    // found by search: two names that hash to the same sixteen bits
+    // These two names were found by search, and hash to the same 16 bits.
     assertThat(Tags.of("NAME_0")).isEqualTo(Tags.of("NAME_62"));
     assertThatThrownBy(() -> Tags.index(Colour.class, List.of("NAME_0", "NAME_62"), name -> name))
         .isInstanceOf(SwarmException.class)

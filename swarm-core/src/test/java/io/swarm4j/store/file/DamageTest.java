@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Interrupted writes are cut off, damage is refused, and what is replayed is always right. */
+/**
+ * Checks that an interrupted write is truncated, that other damage is rejected, and that replayed
+ * records are always correct.
+ */
 @Tag("slow")
 class DamageTest {
   private static final OpenOptions OPTIONS =
@@ -41,7 +44,7 @@ class DamageTest {
     return new LogRecovery(disk, OPTIONS, new Replayed()).run();
   }
 
-  /** One record per write, as if nothing else was waiting. */
+  /** Appends each record with a separate write. */
   private void append(LogWriter writer, String... texts) throws IOException {
     for (String text : texts) {
       appendTogether(writer, text);
@@ -77,7 +80,7 @@ class DamageTest {
   @Test
   void aClosedLogThatLacksAnyPartOfARecordIsRefusedUntilItIsSalvaged() throws IOException {
     writeRecords(5, true);
-    openWriter().abandon(); // a later crash changes nothing
+    openWriter().abandon(); // A later crash must not change the result.
     int lastEnds = FileHeader.BYTES;
     for (int i = 0; i < 5; i++) {
       lastEnds += Frame.size(text(i).length());
@@ -148,7 +151,7 @@ class DamageTest {
         assertThat(written.subList(0, replayed.records().size())).isEqualTo(replayed.records());
       }
     }
-    // with the log closed, its mark tells that the last record was complete as well
+    // In a closed log, the end marker proves that the last record was complete too.
     int lastEnds = lastBegins + Frame.size(text(8).length());
     assertThat(refused).isEqualTo(8 * (closed ? lastEnds : lastBegins));
   }
@@ -164,7 +167,8 @@ class DamageTest {
         FakeDisk damaged = flipped(segment, at, at % 8);
         Replayed replayed = new Replayed();
         Throwable thrown = catchThrowable(() -> new LogRecovery(damaged, OPTIONS, replayed).run());
-        if (thrown == null) { // it hit the mark of a full segment or the zeros behind it
+        // The flip hit the end marker of a full segment, or the zeros after it.
+        if (thrown == null) {
           assertThat(replayed.records()).isEqualTo(written);
         } else {
           assertThat(thrown)
@@ -213,7 +217,7 @@ class DamageTest {
     appendTogether(writer, "a".repeat(700), "b".repeat(50));
     writer.abandon();
     byte[] bytes = disk.get(FIRST);
-    Arrays.fill(bytes, 512, 1_024, (byte) 0); // the sector in between never reached the disk
+    Arrays.fill(bytes, 512, 1_024, (byte) 0); // The middle sector never reached the disk.
     disk.put(FIRST, bytes);
     Replayed replayed = new Replayed();
     LogRecovery recovery = new LogRecovery(disk, OPTIONS, replayed);
@@ -309,7 +313,7 @@ class DamageTest {
 
   @Test
   void aWriteThatShouldHaveReplacedTheMarkOfAClosedLogIsCutOff() throws IOException {
-    int markAt = 512 - Frame.HEADER; // the mark ends with its sector
+    int markAt = 512 - Frame.HEADER; // The end marker ends exactly at a sector boundary.
     LogWriter writer = openWriter();
     append(writer, "x".repeat(markAt - Frame.HEADER - FileHeader.BYTES));
     writer.close();
@@ -318,7 +322,7 @@ class DamageTest {
     appendTogether(writer, "first", "second");
     writer.abandon();
     byte[] bytes = disk.get(FIRST);
-    System.arraycopy(closed, 0, bytes, 0, 512); // this sector never reached the disk
+    System.arraycopy(closed, 0, bytes, 0, 512); // This sector never reached the disk.
     disk.put(FIRST, bytes);
     assertThat(open(disk, OPTIONS).records()).isEqualTo(written.subList(0, 1));
   }
@@ -469,7 +473,9 @@ class DamageTest {
         .isEqualTo(written.subList((int) replayed.snapshotIndex(), (int) replayed.lastIndex()));
   }
 
-  /** A segment in which a frame has other numbers, and the checksum that belongs to them. */
+  /**
+   * Changes the header fields of a random frame in a segment, and recomputes the frame's checksum.
+   */
   private static byte[] forged(byte[] file, Chance chance) {
     ByteBuffer bytes = ByteBuffer.wrap(file);
     long first = bytes.getLong(16);

@@ -138,7 +138,7 @@ class DurableLogTest {
     return log;
   }
 
-  /** What is there after a restart, once more services were written. */
+  /** Writes more services, restarts the log, and returns the recovered replica. */
   private Copy writeSome(String name, String padding, int count) throws Exception {
     Copy copy = new Copy();
     try (DurableLog log = openWithSnapshots(copy)) {
@@ -156,9 +156,10 @@ class DurableLogTest {
     }
   }
 
-  /** Gives the log's files the names that 0.2.0 gave them under a locale with this zero. */
+  /** Renames the log's files as version 0.2.0 named them in a locale with the given zero digit. */
   private void localize(char zero) throws Exception {
-    Files.deleteIfExists(directory.resolve(CleanStop.NAME)); // that version wrote none
+    // Version 0.2.0 did not write this file.
+    Files.deleteIfExists(directory.resolve(CleanStop.NAME));
     for (String name : files()) {
       if (name.matches("(segment|snapshot)-[0-9]+\\..*")) {
         StringBuilder other = new StringBuilder();
@@ -170,7 +171,9 @@ class DurableLogTest {
     }
   }
 
-  /** One start of 0.2.0 under such a locale, which does not see what is there. */
+  /**
+   * Simulates one run of version 0.2.0 in such a locale, where it could not see its existing files.
+   */
   private void liveLocalized(char zero, String name, int services, boolean snapshot)
       throws Exception {
     OpenOptions options = OpenOptions.defaults();
@@ -308,7 +311,10 @@ class DurableLogTest {
         .hasMessageContaining("knows levels up to " + FeatureLevel.LATEST);
   }
 
-  /** What a later version writes; this one knows no such state, so that bytes must do. */
+  /**
+   * Returns a log entry with a future feature level. The bytes are patched, because this version
+   * cannot construct such a state.
+   */
   private static byte[] entryOfLevel(int level) {
     byte[] known = entry(FeatureLevel.LATEST);
     int place = Arrays.mismatch(known, entry(FeatureLevel.LATEST - 1));
@@ -380,7 +386,7 @@ class DurableLogTest {
     return view.services().stream().map(Service::name).sorted(Comparator.naturalOrder()).toList();
   }
 
-  /** A replica that applies entries as they come, on whichever thread. */
+  /** A replica that applies entries immediately, on the calling thread. */
   private static final class Copy implements Log.Replica {
     private volatile View state = View.EMPTY;
     private volatile long term;
@@ -392,7 +398,7 @@ class DurableLogTest {
       failure = why;
     }
 
-    /** Commits one more service and waits for it. */
+    /** Commits a new service, and waits for the commit. */
     void write(DurableLog log, String name) throws Exception {
       write(log, ServiceSpec.of(name, "image"));
     }

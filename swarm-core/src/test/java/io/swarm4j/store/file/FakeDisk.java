@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A disk in memory that can lose what was not forced, run full, and stop in the middle of any
+ * An in-memory disk that can lose unsynced data, run out of space, and lose power during any
  * operation.
  */
 final class FakeDisk implements Disk {
@@ -28,7 +28,7 @@ final class FakeDisk implements Disk {
   private int forces;
   private volatile Runnable beforeForce = () -> {};
 
-  /** The end of all operations. */
+  /** Thrown by every operation once the power has failed. */
   static final class PowerFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -38,22 +38,22 @@ final class FakeDisk implements Disk {
     private byte[] lasting = {};
   }
 
-  /** Lets the power fail in the given operation from now. */
+  /** Makes the power fail after the given number of further operations. */
   synchronized void failPowerIn(int operations) {
     operationsLeft = operations;
   }
 
-  /** Limits the sum of all sizes, in bytes. */
+  /** Limits the total size of all files, in bytes. */
   synchronized void limitTo(long bytes) {
     capacity = bytes;
   }
 
-  /** Does something before each force, on the thread that forces. */
+  /** Sets an action that runs before each {@code force}, on the calling thread. */
   void beforeForce(Runnable action) {
     beforeForce = action;
   }
 
-  /** How often any file was forced. */
+  /** Returns how often {@code force} was called on any file. */
   synchronized int forces() {
     return forces;
   }
@@ -63,8 +63,8 @@ final class FakeDisk implements Disk {
   }
 
   /**
-   * The disk as it is found when the power is back: of what was not forced, some sectors and some
-   * changes of the directory are there, and others not.
+   * Returns the disk as it could look after a power failure. A random subset of the unsynced
+   * sectors and directory changes survives.
    */
   synchronized FakeDisk afterPowerFailure(Random random) {
     FakeDisk disk = new FakeDisk();
@@ -92,14 +92,14 @@ final class FakeDisk implements Disk {
     return Arrays.copyOf(mixed, random.nextBoolean() ? now.length : lasting.length);
   }
 
-  /** Another disk with the same files, all of it lasting, and not locked. */
+  /** Returns an unlocked copy of this disk on which all data counts as synced. */
   synchronized FakeDisk copy() {
     FakeDisk disk = new FakeDisk();
     files.forEach((name, content) -> disk.put(name, content.now.clone()));
     return disk;
   }
 
-  /** Puts a file there. */
+  /** Creates a file whose content counts as synced. */
   synchronized void put(String name, byte[] bytes) {
     Content content = new Content();
     content.now = bytes;
@@ -108,7 +108,7 @@ final class FakeDisk implements Disk {
     lastingFiles.put(name, content);
   }
 
-  /** The bytes of a file. */
+  /** Returns the current content of a file. */
   synchronized byte[] get(String name) {
     return content(name).now.clone();
   }

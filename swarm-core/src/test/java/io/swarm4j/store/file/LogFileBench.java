@@ -13,11 +13,13 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
- * Speed of {@link LogFile} in a directory that is given as argument: acknowledged records of 256
- * bytes with several numbers of them under way, opening, and snapshots.
+ * Measures the speed of {@link LogFile} in the directory that the argument names. It times appends
+ * of 256-byte records with different numbers in flight, as well as opening the log and writing
+ * snapshots.
  */
 final class LogFileBench {
-  private static final byte[] PAYLOAD = randomBytes(256); // disks are good at zeros
+  // Zeros could be handled faster by the disk.
+  private static final byte[] PAYLOAD = randomBytes(256);
   private static final long NANOS_PER_CELL = 2_000_000_000L;
   private static final int SAMPLES = 5;
   private static final int REPLAYED = 1_000_000;
@@ -38,7 +40,7 @@ final class LogFileBench {
 
   public static void main(String[] args) throws Exception {
     LogFileBench bench = new LogFileBench(Path.of(args[0]));
-    bench.appends(OpenOptions.defaults(), 64, 1); // warms up
+    bench.appends(OpenOptions.defaults(), 64, 1); // This is the warm-up.
     System.out.println("warm from here on");
     for (int window : new int[] {1, 64, 1_024}) {
       for (int preallocated : new int[] {0, 1 << 20, 16 << 20}) {

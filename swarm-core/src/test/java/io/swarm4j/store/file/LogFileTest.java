@@ -271,7 +271,7 @@ class LogFileTest {
     assertThat(files()).contains("lock").noneMatch(name -> name.startsWith("lock-"));
   }
 
-  /** Opens the log in another JVM, which tells what it found. */
+  /** Opens the log in another JVM, and returns that JVM's output. */
   private String openElsewhere() throws Exception {
     Process process =
         new ProcessBuilder(
@@ -287,7 +287,7 @@ class LogFileTest {
     return output;
   }
 
-  /** The other process. */
+  /** The program that {@link #openElsewhere} runs. */
   static final class OpenElsewhere {
     public static void main(String[] args) {
       Replayed replayed = new Replayed();
@@ -414,7 +414,8 @@ class LogFileTest {
       int forces = disk.forces();
       goOn.countDown();
       queued.forEach(LogFileTest::await);
-      assertThat(disk.forces() - forces).isEqualTo(2); // of the lone one, and of all others
+      // One force is for the first record, and one for all queued records.
+      assertThat(disk.forces() - forces).isEqualTo(2);
     }
   }
 

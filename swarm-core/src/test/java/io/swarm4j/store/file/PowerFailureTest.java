@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The power fails in any operation, again and again, and of what was not forced any part may be
- * lost. Each time the log must open by itself, with all that was acknowledged and nothing that was
- * not written.
+ * Repeatedly cuts the power during a random operation, after which any part of the unsynced data
+ * may be lost. Each time, the log must open without manual repair. It must contain every
+ * acknowledged record, and no record that was never written.
  */
 @Tag("slow")
 class PowerFailureTest {

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps what was replayed, as text; checks that indexes rise by one. */
+/** Collects the replayed records as text, and checks that their indexes are consecutive. */
 final class Replayed implements Replay {
   private final List<String> records = new ArrayList<>();
   private final List<Long> terms = new ArrayList<>();

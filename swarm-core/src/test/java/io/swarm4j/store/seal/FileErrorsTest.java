@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Java says of a file by the name of an exception, users read in words. */
+/**
+ * Checks that file errors are described in words, where Java gives only the name of an exception.
+ */
 class FileErrorsTest {
   @TempDir Path folder;
 

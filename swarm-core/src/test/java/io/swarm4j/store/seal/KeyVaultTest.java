@@ -69,7 +69,7 @@ class KeyVaultTest {
     KeyVault vault = KeyVault.create(directory, first);
     KeyRing second = first.withNewKey(Chance.secure());
     Path blocked = directory.resolve("data-keys.tmp");
-    Files.createDirectories(blocked.resolve("content")); // stands in the way of the new file
+    Files.createDirectories(blocked.resolve("content")); // This directory blocks the new key file.
 
     assertThatThrownBy(() -> vault.store(second)).isInstanceOf(UnavailableException.class);
     assertThat(vault.ring()).isEqualTo(first);

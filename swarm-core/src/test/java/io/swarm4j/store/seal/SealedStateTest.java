@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots and backups. */
+/** Tests the encrypted format of snapshots and backups. */
 class SealedStateTest {
   private final Chance chance = Chance.seeded(4);
   private final Seal seal = new Seal(KeyRing.create(chance), Chance.seeded(5));
@@ -56,7 +56,7 @@ class SealedStateTest {
         });
   }
 
-  /** As another manager could send it, which has the keys. */
+  /** Another manager has the keys, so it could send such a state. */
   @FuzzTest
   void aStateOfGarbageIsRefusedThoughItsSealIsWhole() throws Exception {
     StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, 100);

@@ -34,9 +34,9 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 
 /**
- * Time per allocation of addresses and ports, per task brought to PENDING, per question about a
- * name; best and median of seven samples after a warm-up. Run it with the number of operations as
- * argument.
+ * Measures the time to allocate an address or port, to bring a task to PENDING, and to resolve a
+ * name. It prints the best and the median of seven samples after a warm-up. The optional argument
+ * is the number of operations.
  */
 final class AllocatorBench {
   private static final int WARM_UPS = 2;
@@ -113,7 +113,7 @@ final class AllocatorBench {
 
   private void ports() {
     PortAllocator ports = new PortAllocator();
-    int full = 2740; // 99 % of the dynamic range
+    int full = 2740; // This is 99 % of the dynamic range.
     ServiceId[] services = new ServiceId[full];
     for (int i = 0; i < full; i++) {
       services[i] = new ServiceId(1, i);

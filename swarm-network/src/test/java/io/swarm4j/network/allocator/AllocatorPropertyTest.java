@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever users, orchestrator and agents do, in whichever order: what is allocated is what living
- * holders have, and who lacks something says so.
+ * Applies the operations of users, the orchestrator and agents in random order. After each step,
+ * the allocated resources must be exactly those of live objects, and an object that lacks a
+ * resource must report it.
  */
 @Tag("slow")
 class AllocatorPropertyTest {

@@ -369,7 +369,7 @@ class AllocatorTest {
     }
   }
 
-  /** Its clock moves on by a millisecond with each look at it, as a real one may. */
+  /** A loop whose clock advances by a millisecond on every read, as a real clock can. */
   private record TickingLoop(Loop loop, AtomicLong looks) implements Loop {
     @Override
     public Instant now() {

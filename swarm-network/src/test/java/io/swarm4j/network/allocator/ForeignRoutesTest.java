@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Subnets on hosts that have routes of their own. */
+/** Tests subnet allocation on hosts that already have their own routes. */
 class ForeignRoutesTest {
   private TestSwarm swarm = new TestSwarm();
 

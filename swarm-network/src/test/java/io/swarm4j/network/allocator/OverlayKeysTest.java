@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader that makes keys, and nothing else. */
+/** Tests the encryption keys of overlay networks, on a leader that runs no other reconciler. */
 class OverlayKeysTest {
   private final VirtualTime time = new VirtualTime(1);
   private final List<MemoryLog> logs = MemoryLog.group(2);

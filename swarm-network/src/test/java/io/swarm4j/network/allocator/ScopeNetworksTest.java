@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** On which networks the services and tasks of scopes get addresses. */
+/** Tests on which networks the services and tasks of scopes get addresses. */
 class ScopeNetworksTest {
   private TestSwarm swarm;
 

@@ -53,7 +53,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A leader with a store and an allocator, and nothing else: tests play orchestrator and agent. */
+/**
+ * Managers that have only a store and an allocator. Tests play the roles of the orchestrator and
+ * the agents.
+ */
 public final class TestSwarm {
   private static final int MANAGERS = 4;
 
@@ -94,7 +97,7 @@ public final class TestSwarm {
     return managers.getFirst();
   }
 
-  /** Another manager takes over: all that the allocator remembers is lost. */
+  /** Makes another manager the leader, which discards the allocator's in-memory state. */
   void changeLeader() {
     if (managers.size() > 1) {
       managers.removeFirst().store.close();
@@ -117,12 +120,12 @@ public final class TestSwarm {
     return leader().store.view();
   }
 
-  /** What was found to be wrong after any commit until now, by whichever manager. */
+  /** Returns the violations that any manager's audit has found after a commit. */
   Set<String> followed() {
     return new LinkedHashSet<>(followed);
   }
 
-  /** What is wrong now, and what was found after any commit until now. */
+  /** Returns the violations in the current state, and those found after earlier commits. */
   List<String> defects() {
     List<String> all = new ArrayList<>(followed);
     all.addAll(AllocationCheck.verify(view()));
@@ -144,7 +147,7 @@ public final class TestSwarm {
     return view().network(id);
   }
 
-  /** Creates a scope, unless it is there. */
+  /** Returns the transaction restricted to a scope, and creates the scope if necessary. */
   private Transaction in(Transaction tx, String scope) {
     if (tx.scopeNamed(scope) == null) {
       tx.put(new Scope(ids.scope(), Meta.NEW, scope, ScopeQuota.NONE, 1, null));
@@ -177,7 +180,7 @@ public final class TestSwarm {
     return network(NetworkSpecBuilder.builder().name("ingress").ingress(true).build());
   }
 
-  /** A node in reach. */
+  /** Adds a ready worker. */
   public Node node(String hostname, String address) {
     NodeId id = ids.node();
     run(
@@ -194,7 +197,7 @@ public final class TestSwarm {
     return view().node(id);
   }
 
-  /** A service without tasks on the named networks. */
+  /** Returns the spec of a service on the named networks. */
   public static ServiceSpec spec(String name, String... networks) {
     return ServiceSpec.of(name, "app")
         .withTask(
@@ -222,7 +225,7 @@ public final class TestSwarm {
     return tasks(service, slot, slot).get(0);
   }
 
-  /** New tasks in the slots from {@code first} to {@code last}. */
+  /** Creates a task in each slot from {@code first} to {@code last}. */
   public List<Task> tasks(Service service, int first, int last) {
     List<TaskId> made = new ArrayList<>();
     run(
@@ -247,7 +250,7 @@ public final class TestSwarm {
         .build();
   }
 
-  /** Brings a task to a state, as its agent would report it. */
+  /** Sets a task's state, as its agent's report would. */
   public Task reach(Task task, TaskState state) {
     run(
         tx -> {
@@ -293,7 +296,7 @@ public final class TestSwarm {
         });
   }
 
-  /** Marks a service as removed; its record stays. */
+  /** Marks a service as removed, without deleting it from the store. */
   void remove(Service service) {
     run(tx -> tx.put(tx.service(service.id()).withRemoved(tx.now())));
   }
@@ -326,17 +329,17 @@ public final class TestSwarm {
     return view().task(task.id());
   }
 
-  /** A task's addresses, as text. */
+  /** Returns the addresses of a task as text. */
   public static List<String> addresses(Task task) {
     return task.attachments().stream().map(Attachment::address).map(Ip::toString).toList();
   }
 
-  /** A service's virtual addresses, as text. */
+  /** Returns the virtual addresses of a service as text. */
   public static List<String> virtualIps(Service service) {
     return service.endpoint().virtualIps().stream().map(vip -> vip.address().toString()).toList();
   }
 
-  /** A log whose transactions are full early. */
+  /** A log with a small maximum entry size. */
   private record SmallEntries(Log log, int size) implements Log {
     @Override
     public int fullEntrySize(State head) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Swarms of one machine keep apart. The lock has a port of its own here, so that it meets no
- * others.
+ * Checks that swarms on one machine get separate address blocks. The tests use their own lock port,
+ * so that they do not interfere with other swarms.
  */
 @Timeout(60)
 @Tag("slow")
@@ -110,7 +110,7 @@ class LoopbackLeaseTest {
         .hasMessageContaining("64 to 127");
   }
 
-  /** Holds a lease until killed. */
+  /** A program that holds a lease until it is killed. */
   static final class Holder {
     public static void main(String[] args) throws IOException {
       LoopbackLease lease =

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The name server of each network, whatever becomes of the others. */
+/** Checks that each network gets its DNS server, even if the servers of other networks fail. */
 @Timeout(60)
 class NamePlaneTest {
   private final LoopbackLease lease = LoopbackLease.acquire(LoopbackLease.FIRST_BLOCK);
@@ -83,7 +83,7 @@ class NamePlaneTest {
   void aNetworkWithoutNameServerGetsOneOnceItsPortIsFree() throws Exception {
     int usual;
     try (DatagramSocket other = take(first, 10_053)) {
-      // Port 53 takes a privilege, which whoever runs this test may have or not.
+      // Port 53 needs a privilege that this process may not have.
       usual = mayUse53() ? 53 : 10_053;
       DatagramSocket dns = usual == 53 ? take(first, 53) : null;
       loop.execute(() -> names.reset(view));
@@ -95,7 +95,7 @@ class NamePlaneTest {
       }
     }
 
-    // It may find the other port free a moment before the usual one, and changes then.
+    // The server may briefly use the fallback port before it switches to the usual port.
     await(open -> open.containsKey(first.id()) && open.get(first.id()).getPort() == usual);
   }
 

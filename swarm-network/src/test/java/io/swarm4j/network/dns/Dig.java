@@ -27,14 +27,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks a name server; Netty's codec, which the server does not use, writes and reads messages. */
+/**
+ * A DNS client for tests. It uses Netty's codec, which is independent of the server's own codec.
+ */
 final class Dig {
   private static final InetSocketAddress ANYWHERE = new InetSocketAddress("127.0.0.1", 1);
   private static final int TIMEOUT_MILLIS = 30_000;
 
   private Dig() {}
 
-  /** A reply in plain values; each record is its data, after its TTL and a space. */
+  /** A decoded DNS response. Each record is a string with its TTL, a space and its data. */
   record Reply(
       DnsResponseCode code,
       boolean truncated,
@@ -44,7 +46,7 @@ final class Dig {
       List<String> additional,
       int bytes) {
 
-    /** The answers without their TTL, sorted. */
+    /** Returns the sorted answers without their TTL. */
     List<String> data() {
       return answers.stream().map(text -> text.substring(text.indexOf(' ') + 1)).sorted().toList();
     }

@@ -144,7 +144,8 @@ class DnsServerTest {
 
       upstreams.set(List.of(listen(helpless, List.of()), good));
       while (Dig.udp(address, here, query).code().equals(DnsResponseCode.NXDOMAIN)) {
-        assertThat(local.queries()).isPositive(); // it looks again once a second
+        // The server reloads its upstream servers once per second.
+        assertThat(local.queries()).isPositive();
       }
       assertThat(Dig.udp(address, here, query).data()).hasSize(3);
       assertThat(Dig.tcp(address, query).data()).hasSize(3);
@@ -208,7 +209,8 @@ class DnsServerTest {
       for (int i = 0; i < 50 * BURST; i++) {
         byte[] foreign = Dig.query("n" + i + ".example.org.", DnsRecordType.A, 1400);
         hostile.send(new DatagramPacket(foreign, foreign.length, address));
-        if (i % BURST == 0) { // else the kernel drops what does not fit into the buffer
+        // Wait for a reply, or the kernel would drop datagrams from its full buffer.
+        if (i % BURST == 0) {
           assertThat(Dig.udp(address, here, own).data()).hasSize(1);
         }
       }

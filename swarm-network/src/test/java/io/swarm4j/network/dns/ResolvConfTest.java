@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a machine says of how it looks up names. */
+/** Tests the parsing of {@code resolv.conf}. */
 class ResolvConfTest {
   @Test
   void serversDomainsAndOptions(@TempDir Path dir) throws Exception {

@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two scopes with the same names, and a router. */
+/** Tests name resolution for two scopes that use the same names, and for a router. */
 class ScopeNamesTest {
   private static final Map<String, String> ROUTER = Map.of(NetworkLookup.ROUTER_LABEL, "true");
   private static final ServiceSpec WEB =
@@ -45,7 +45,8 @@ class ScopeNamesTest {
     swarm.overlay("app");
     swarm.network("acme", NetworkSpec.overlay("app"));
     swarm.network("globex", NetworkSpec.overlay("app"));
-    acme = run(swarm.service("acme", WEB.withLabels(ROUTER))); // which means nothing there
+    // The router label has no effect inside a scope.
+    acme = run(swarm.service("acme", WEB.withLabels(ROUTER)));
     globex = run(swarm.service("globex", WEB));
     router = run(swarm.service(spec("router", "app").withLabels(ROUTER)));
     plain = run(swarm.service(WEB));

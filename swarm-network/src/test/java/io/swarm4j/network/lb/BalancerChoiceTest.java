@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which backend gets a connection. */
+/** Tests how the balancer chooses a backend for a connection. */
 @Timeout(60)
 class BalancerChoiceTest {
 

@@ -10,7 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A balancer with one frontend "web" on a free loopback port, and servers behind it. */
+/**
+ * A balancer with one frontend named "web" on a free loopback port, and the test servers behind it.
+ */
 final class BalancerFixture implements AutoCloseable {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -31,7 +33,7 @@ final class BalancerFixture implements AutoCloseable {
     this(Balancer.builder("test").transport(transport));
   }
 
-  /** All that this machine has. */
+  /** Returns the transports that are available on this machine. */
   static List<Transport> transports() {
     return Epoll.isAvailable()
         ? List.of(new EpollTransport(), new NioTransport())
@@ -51,7 +53,10 @@ final class BalancerFixture implements AutoCloseable {
     return resource;
   }
 
-  /** A backend that refuses every connection, though its port is not free. */
+  /**
+   * Returns a backend that refuses all connections. Its port stays bound, so that nothing else can
+   * listen on it.
+   */
   Backend dead(String id) throws IOException {
     Socket bound = closing(new Socket());
     bound.bind(ANY_PORT);

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How a balancer begins and ends. */
+/** Tests starting and closing a balancer. */
 @Timeout(60)
 class BalancerLifecycleTest {
 

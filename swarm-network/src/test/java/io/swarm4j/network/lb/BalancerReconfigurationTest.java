@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What happens when one configuration follows another. */
+/** Tests how connections are affected when the balancer's configuration changes. */
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("io.swarm4j.network.lb.BalancerFixture#transports")
@@ -198,7 +198,7 @@ class BalancerReconfigurationTest {
       try (Socket first = connect(web);
           Socket second = connect(web)) {
         first.getOutputStream().write("kept\n".getBytes(US_ASCII));
-        // Once this one is served, the balancer has accepted the two before it.
+        // Once this configuration is applied, the balancer has accepted both connections.
         fixture.web(silent, a.backend());
         List<String> served = new ArrayList<>();
         try (Socket third = connect(web);
@@ -243,8 +243,8 @@ class BalancerReconfigurationTest {
   }
 
   /**
-   * A client says which withdrawals were complete before it connected; a server that was withdrawn
-   * by one of those must not hear from it.
+   * Each client sends the number of withdrawals that had completed before it connected. A backend
+   * that one of them has withdrawn must not receive that connection.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -291,7 +291,7 @@ class BalancerReconfigurationTest {
           withdrawnAt.set(i);
           epoch.set(i);
           load.awaitRounds(2);
-          // Requests of this epoch are over before the victim may be reached again.
+          // The requests of this epoch have finished, so the backend can be added again.
           withdrawnAt.set(Long.MAX_VALUE);
           fixture.web(victim.backend(), other.backend());
           load.awaitRounds(1);
@@ -303,7 +303,7 @@ class BalancerReconfigurationTest {
     }
   }
 
-  /** Something that may fail. */
+  /** A request that may throw. */
   interface Request {
     void run() throws IOException;
   }
@@ -338,7 +338,7 @@ class BalancerReconfigurationTest {
       }
     }
 
-    /** Waits until so many requests for each thread have ended from now on. */
+    /** Waits until the given number of further requests per thread have completed. */
     synchronized void awaitRounds(int each) throws InterruptedException {
       long enough = rounds + (long) each * threads.size();
       while (rounds < enough) {

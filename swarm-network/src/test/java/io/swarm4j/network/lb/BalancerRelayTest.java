@@ -28,7 +28,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What happens to the bytes of one connection. */
+/** Tests how the balancer relays the data of one connection. */
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("io.swarm4j.network.lb.BalancerFixture#transports")
@@ -148,7 +148,7 @@ class BalancerRelayTest {
         backend.register(selector, SelectionKey.OP_WRITE);
         long sent = 0;
         ByteBuffer chunk = ByteBuffer.allocateDirect(1 << 20);
-        // The kernel's buffers and the balancer's are full when nothing can be sent for a second.
+        // All buffers count as full once nothing could be sent for a second.
         while (sent < offered && selector.select(1_000) > 0) {
           selector.selectedKeys().clear();
           sent += backend.write(chunk.clear());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a frontend does beyond choosing a backend. */
+/** Tests the options of a frontend other than the choice of a backend. */
 @Timeout(120)
 class FrontendOptionsTest {
   private final BalancerFixture fixture = new BalancerFixture();
@@ -151,7 +151,8 @@ class FrontendOptionsTest {
     InetSocketAddress web = web(FrontendOptions.NONE, server.backend());
     try (Socket client = connect(web)) {
       assertThat(TestServer.readLine(client.getInputStream())).isEqualTo("first");
-      // What follows runs on the only loop: it sees the answer no sooner than it is told to cut.
+      // The callback blocks the balancer's only loop, so the loop cannot see the response before
+      // the cut.
       fixture
           .balancer()
           .apply(new BalancerConfig(9, List.of()))

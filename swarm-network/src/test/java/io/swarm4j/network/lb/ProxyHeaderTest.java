@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How a backend learns the client's address. */
+/** Tests the PROXY protocol header, which tells a backend the client's address. */
 @Timeout(60)
 class ProxyHeaderTest {
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What the sessions of a loop share, and how it ends. Where the test calls what is for the loop's
- * thread only, that is not started: the test is its thread.
+ * Tests the resources that the sessions of a loop share, and the loop's shutdown. A test that calls
+ * methods reserved for the loop's thread does not start the loop, and acts as that thread.
  */
 @Timeout(60)
 class ProxyLoopTest {
@@ -68,7 +68,7 @@ class ProxyLoopTest {
     loop.release(rest);
   }
 
-  /** Netty looks for a shutdown before it runs a turn's tasks, and ends after them. */
+  /** Netty checks for a shutdown before it runs the tasks of an iteration, and exits after them. */
   @Test
   void whatIsWatchedHearsOfAShutdownThatBeginsWithinATurn() throws Exception {
     AtomicInteger ends = new AtomicInteger();

@@ -8,14 +8,15 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A backend whose queue is full, so that a further connection attempt gets no answer at all. */
+/** A backend whose accept queue is full, so that further connection attempts get no response. */
 final class SilentBackend implements AutoCloseable {
   private static final int QUEUE = 1;
   private final ServerSocket server = new ServerSocket(0, QUEUE, InetAddress.getLoopbackAddress());
   private final List<SocketChannel> queued = new ArrayList<>();
 
   SilentBackend() throws IOException {
-    // The kernel takes one more than asked for; the others wait, and keep it full.
+    // The kernel queues one connection more than the backlog. The remaining attempts keep the queue
+    // full.
     for (int i = 0; i < QUEUE + 4; i++) {
       SocketChannel channel = SocketChannel.open();
       queued.add(channel);

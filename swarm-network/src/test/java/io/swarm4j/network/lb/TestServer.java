@@ -28,7 +28,7 @@ final class TestServer implements AutoCloseable {
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger served = new AtomicInteger();
 
-  /** What a server does with a connection; the connection is closed afterwards. */
+  /** Handles a connection, which is closed afterwards. */
   interface Conversation {
     void with(Socket socket) throws IOException;
   }
@@ -43,7 +43,7 @@ final class TestServer implements AutoCloseable {
     this(id, InetAddress.getLoopbackAddress(), conversation);
   }
 
-  /** Says its id in a line, then echoes until the client ends. */
+  /** Starts a server that sends its id as one line, and then echoes its input. */
   static TestServer greeting(String id) throws IOException {
     return greeting(id, InetAddress.getLoopbackAddress());
   }
@@ -91,7 +91,7 @@ final class TestServer implements AutoCloseable {
         threads.execute(() -> converse(socket, conversation));
       }
     } catch (IOException e) {
-      // closed
+      // The server has been closed.
     }
   }
 
@@ -99,7 +99,7 @@ final class TestServer implements AutoCloseable {
     try (socket) {
       conversation.with(socket);
     } catch (IOException e) {
-      // the client's test tells what went wrong
+      // The test reports the failure from the client's side.
     } finally {
       open.remove(socket);
     }

@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Datagrams through the balancer. */
+/** Tests the balancing of UDP datagrams. */
 @Timeout(120)
 @ParameterizedClass
 @MethodSource("io.swarm4j.network.lb.BalancerFixture#transports")
 class UdpBalancerTest {
-  /** Connections that leave this machine's usual address do not take its ports. */
+  /**
+   * A separate loopback address, whose ports are not taken by outgoing connections from 127.0.0.1.
+   */
   private static final InetSocketAddress ANY_PORT_OF_ITS_OWN =
       new InetSocketAddress("127.0.0.77", 0);
 
@@ -39,7 +41,7 @@ class UdpBalancerTest {
     fixture.close();
   }
 
-  /** Answers each datagram with its id and the datagram. */
+  /** Starts a backend that replies to each datagram with its id and the datagram. */
   private Backend echo(String id) throws IOException {
     DatagramSocket socket = client();
     socket.setSoTimeout(0);
@@ -55,7 +57,7 @@ class UdpBalancerTest {
                   socket.send(new DatagramPacket(reply, reply.length, packet.getSocketAddress()));
                 }
               } catch (IOException closed) {
-                // the test is over
+                // The socket has been closed.
               }
             },
             "udp-" + id);

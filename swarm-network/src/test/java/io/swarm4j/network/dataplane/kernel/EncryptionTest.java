@@ -16,7 +16,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What is said to the kernel for encrypted overlays, which needs no kernel that can do it. */
+/**
+ * Tests the commands that configure encrypted overlays. The kernel is faked, so it needs no IPsec
+ * support.
+ */
 class EncryptionTest {
   private static final int PORT = 4789;
   private static final Ip A = Ip.parse("10.77.0.1");
@@ -142,7 +145,7 @@ class EncryptionTest {
     assertThat(told.get(1)).contains("xfrm policy delete", "xfrm state delete");
   }
 
-  /** Has the kernel list an association in the words of iproute2 6.15. */
+  /** Adds a security association to the fake kernel's listing, in the format of iproute2 6.15. */
   private void list(String id, long sent) {
     listed.append(
         """

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A host with a firewall of its own, a name server, and a task. */
+/** Tests a host that has its own firewall, a DNS server and one task. */
 @Timeout(120)
 @Tag("integration")
 class HostFirewallTest {

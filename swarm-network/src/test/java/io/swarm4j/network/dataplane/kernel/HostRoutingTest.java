@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Two hosts with a task each. Behind their default route, a machine has the very addresses of the
- * tasks, and the second host has one of the overlay's subnet, too.
+ * Tests address conflicts between an overlay and the outside network. Two hosts have one task each.
+ * A machine behind their default route has the same addresses as the tasks, and the second host
+ * also has an address in the overlay's subnet.
  */
 @Timeout(180)
 @Tag("integration")
@@ -210,7 +211,10 @@ class HostRoutingTest {
     assertThat(secondsLeft("a", ROUTER, 91, "h1")).isGreaterThan(3600);
   }
 
-  /** For how long {@code where} remembers a connection that its client has just closed. */
+  /**
+   * Opens and closes a connection, and returns the seconds for which conntrack in the namespace
+   * {@code where} will remember it.
+   */
   private int secondsLeft(String client, Object address, int port, String where) {
     hosts.run(client, "bash", "-c", "exec 3<>/dev/tcp/" + address + "/" + port);
     String flow = "CLOSE_WAIT src=[0-9.]* dst=" + address + " sport=[0-9]* dport=" + port + " ";

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Hosts and tasks as network namespaces of this machine, with a bridge between the hosts; all of it
- * goes with {@link #close}. Needs root.
+ * Simulates hosts and tasks as network namespaces, with a bridge between the hosts. {@link #close}
+ * removes them all. This class needs root.
  */
 final class Hosts implements AutoCloseable {
   private static final String BUSYBOX = "/bin/busybox";
@@ -53,7 +53,7 @@ final class Hosts implements AutoCloseable {
     }
   }
 
-  /** Why there can be no hosts on this machine; empty if there can. */
+  /** Returns the reason why this machine cannot create the hosts, or an empty string if it can. */
   static String obstacle() {
     for (String program : List.of("/usr/sbin/nft", "/usr/bin/nsenter", BUSYBOX)) {
       if (!Files.isExecutable(Path.of(program))) {
@@ -81,7 +81,7 @@ final class Hosts implements AutoCloseable {
     return commands.run(namespace(name).command(command), "");
   }
 
-  /** A client outside of the swarm, on the network of the hosts. */
+  /** Adds a client that is on the hosts' network but outside the swarm. */
   void client(String name) {
     add(name);
     run(
@@ -102,7 +102,7 @@ final class Hosts implements AutoCloseable {
     run(name, "ip", "link", "set", "eth0", "up");
   }
 
-  /** A task on a host's overlay, which serves its name on port 80 and the client's on /who. */
+  /** Adds a task to a host's overlay bridge, and starts its web server with {@link #serve}. */
   void task(String name, String host, String bridge, Ip address, Ip gateway) throws IOException {
     add(name);
     run(
@@ -135,7 +135,10 @@ final class Hosts implements AutoCloseable {
     serve(name);
   }
 
-  /** Lets a task or host serve its name on port 80, and the client's address on /cgi-bin/who. */
+  /**
+   * Starts a web server on port 80 of a task or host. It returns its own name at "/", and the
+   * client's address at "/cgi-bin/who".
+   */
   void serve(String name) throws IOException {
     Path home = Files.createDirectories(pages.resolve(name).resolve("cgi-bin")).getParent();
     Files.writeString(home.resolve("index.html"), name);
@@ -149,7 +152,7 @@ final class Hosts implements AutoCloseable {
     awaitListener(name, 80);
   }
 
-  /** Lets a task or host take connections, and neither answer nor close them. */
+  /** Makes a task or host accept connections without ever answering or closing them. */
   void keepConnections(String name, int port) {
     String script = "$s = IO::Socket::INET->new(Listen => 9, LocalPort => $ARGV[0]); sleep";
     servers.add(
@@ -162,12 +165,12 @@ final class Hosts implements AutoCloseable {
     run(name, "sh", "-c", "until ss -Hltn sport = " + port + " | grep -q .; do :; done");
   }
 
-  /** Lets a task answer each datagram to port 90 by its name. */
+  /** Makes a task reply with its name to each datagram on port 90. */
   void answerDatagrams(String task) {
     answerDatagrams(task, 90);
   }
 
-  /** The same for a task or host, and any port. */
+  /** Makes a task or host reply with its name to each datagram on the given port. */
   void answerDatagrams(String task, int port) {
     String script =
         "$s = IO::Socket::INET->new(Proto => 'udp', LocalPort => $ARGV[1]);"
@@ -179,9 +182,9 @@ final class Hosts implements AutoCloseable {
   }
 
   /**
-   * Sends datagrams, always from the same port, until somebody answers.
+   * Sends datagrams from a fixed source port until one is answered.
    *
-   * @return the answer; empty if none of these is answered
+   * @return the reply, or an empty string if no datagram was answered
    */
   String send(String from, Object address, int port, int tries) {
     String script =
@@ -191,7 +194,7 @@ final class Hosts implements AutoCloseable {
     return run(from, "perl", PERL_SOCKETS, "-e", script, address + ":" + port, "" + tries);
   }
 
-  /** A program of a host that serves the page of a task at 127.0.0.1 alone. */
+  /** Starts a web server on a host that serves a task's page and listens only on 127.0.0.1. */
   void serveAtLocalhost(String host, int port, String pageOf) {
     String home = pages.resolve(pageOf).toString();
     servers.add(
@@ -201,13 +204,15 @@ final class Hosts implements AutoCloseable {
     awaitListener(host, port);
   }
 
-  /** A task's address of the other family, for use at once. */
+  /** Gives a task an IPv6 address that is usable at once, without duplicate address detection. */
   void giveIpv6(String task, Ip address, Ip gateway) {
     run(task, "ip", "addr", "add", address + "/64", "dev", "eth0", "nodad");
     run(task, "ip", "route", "add", "default", "via", gateway.toString());
   }
 
-  /** What is answered to {@code GET}; "refused" if nothing is. */
+  /**
+   * Returns the body of the response to a {@code GET} request, or "refused" if the request fails.
+   */
   String get(String from, Object address, int port, String path) {
     String script =
         "exec 3<>/dev/tcp/$0/$1 && printf 'GET %s HTTP/1.0\\r\\n\\r\\n' $2 >&3 && cat <&3";
@@ -233,7 +238,7 @@ final class Hosts implements AutoCloseable {
     return get(from, address, port, "/");
   }
 
-  /** All that answer within so many connections. */
+  /** Sends the given number of requests, and returns the distinct responses. */
   TreeSet<String> answers(String from, Object address, int port, int times) {
     TreeSet<String> found = new TreeSet<>();
     for (int i = 0; i < times; i++) {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** As much of IPsec as every kernel does, and what is said where there is no more. */
+/**
+ * Tests the parts of IPsec that every kernel supports, and the errors on a kernel that lacks the
+ * rest.
+ */
 @Timeout(120)
 class IpsecTest {
   private static final NetworkSpec ENCRYPTED =

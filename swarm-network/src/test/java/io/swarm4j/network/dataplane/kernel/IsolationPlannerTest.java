@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the kernel of a node shall do for the tasks of scopes. */
+/** Tests the kernel configuration that isolates the tasks of different scopes. */
 class IsolationPlannerTest {
   private static final ServiceSpec WEB =
       spec("web", "app").withEndpoint(EndpointSpec.publish(PortSpec.ingress(0, 80)));

@@ -29,13 +29,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that are not there, and steps that fail, on a kernel that is a script. */
+/** Tests missing programs and failing commands, using a fake kernel. */
 class KernelFaultsTest {
   private static final Ip NODE = Ip.parse("10.77.0.1");
 
   private final VirtualTime time = new VirtualTime(1);
 
-  /** A kernel without anything of ours, one of whose commands fails. */
+  /**
+   * A fake kernel that starts without any Swarm4J configuration, and fails the command with the
+   * given number.
+   */
   private static class Script implements CommandRunner {
     final List<String> done = new ArrayList<>();
     int failing;

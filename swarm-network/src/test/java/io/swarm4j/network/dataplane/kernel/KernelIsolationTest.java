@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two scopes, a router and a task of the default scope, on two hosts that are namespaces. */
+/**
+ * Tests the isolation of two scopes, a router and a task of the default scope, on two hosts that
+ * are network namespaces.
+ */
 @Timeout(180)
 @Tag("integration")
 class KernelIsolationTest {
@@ -37,7 +40,10 @@ class KernelIsolationTest {
   private static final int GLOBEX = 2;
   private static final String OUTSIDE = "10.77.0.200";
 
-  /** A task; that of a scope has the same number on the ingress network. */
+  /**
+   * A task. A task in a scope has the same host number on its own network and on the ingress
+   * network.
+   */
   private record Member(String name, int host, int network, int number) {
     Ip own() {
       return Ip.v4(10, 0, network, number);
@@ -112,7 +118,10 @@ class KernelIsolationTest {
     }
   }
 
-  /** Port 8080 leads to a task of globex; port 80 is published, too, but the hosts hold it. */
+  /**
+   * Returns a host's configuration. Port 8080 leads to a task of globex. Port 80 is published too,
+   * but the hosts already use it.
+   */
   private KernelConfig config(long revision, int host, List<Member> running, List<Ip> routers) {
     int other = 3 - host;
     List<Overlay> overlays = new ArrayList<>();
@@ -166,7 +175,10 @@ class KernelIsolationTest {
             links));
   }
 
-  /** Those of some addresses at whose port 80 a task gets a connection; tries all at once. */
+  /**
+   * Returns the addresses whose port 80 the task can connect to. All addresses are tried in
+   * parallel.
+   */
   private List<String> reached(Member from, Object... addresses) {
     List<String> command = new ArrayList<>(List.of("bash", "-c"));
     command.add(

@@ -30,7 +30,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One node's kernel, which writes down what it is told, and a swarm that changes. */
+/**
+ * Tests how one node's data plane follows changes in the swarm, using a fake kernel that records
+ * its commands.
+ */
 class KernelNodeTest {
   private final VirtualTime time = new VirtualTime(1);
   private final Loop loop = time.newLoop("node");

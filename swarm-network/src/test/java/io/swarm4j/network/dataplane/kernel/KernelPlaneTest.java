@@ -32,13 +32,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two hosts, a task on each, one overlay; everything in namespaces of the test's own. */
+/**
+ * Tests the kernel data plane on two hosts with one task each and one overlay. All of them are
+ * private network namespaces.
+ */
 @Timeout(180)
 @Tag("integration")
 class KernelPlaneTest {
   private static final int VNI = 4097;
 
-  /** Seconds in which an answer comes, however busy the machine is. */
+  /** A timeout in seconds that is long enough even on a busy machine. */
   private static final int PATIENT = 25;
 
   private static final Subnet SUBNET = Subnet.parse("10.0.9.0/24");
@@ -85,7 +88,7 @@ class KernelPlaneTest {
     }
   }
 
-  /** What host 0 or 1 shall do if these addresses serve. */
+  /** Returns the configuration of host 0 or 1 in which the given addresses serve the service. */
   private KernelConfig config(long revision, int host, List<Ip> serving) {
     Overlay overlay =
         host == 0
@@ -231,7 +234,8 @@ class KernelPlaneTest {
                         hosts.namespace("a"),
                         List.of(new VirtualService(VIP, List.of(A, B), weights))))));
 
-    // By turns, the first 50 would all go to one task; by chance, these do once in 2^39 runs.
+    // Round robin would send the first 50 requests to one task. A random choice sends all 40 to one
+    // task once in 2^39 runs.
     assertThat(hosts.answers("a", VIP, 80, 40)).containsExactly("a", "b");
     assertThat(hosts.answers("ext", "10.77.0.1", 8080, 40)).containsExactly("a", "b");
     assertThat(diagnose(0, false)).isEmpty();
@@ -287,7 +291,7 @@ class KernelPlaneTest {
     assertThat(hosts.run("h1", "nft", "list", "ruleset")).isBlank();
   }
 
-  /** Both tasks serve; whether both families are there. */
+  /** Configures both hosts with both tasks serving, optionally also over IPv6. */
   private void applyBoth(long revision, boolean ipv6) throws Exception {
     for (int host = 0; host < 2; host++) {
       KernelConfig v4 = config(revision, host, List.of(A, B));
@@ -374,7 +378,8 @@ class KernelPlaneTest {
 
       String name = serving.isEmpty() ? "" : serving.contains(A) ? "a" : "b";
       int tries = serving.isEmpty() ? 3 : 5 * PATIENT;
-      hosts.send("ext", "10.77.0.1", 9000, 1); // the former task answers once more
+      // The previous task answers the first datagram of each flow.
+      hosts.send("ext", "10.77.0.1", 9000, 1);
       hosts.send("h1", "10.77.0.1", 9000, 1);
       hosts.send("a", VIP, 90, 1);
       assertThat(hosts.send("ext", "10.77.0.1", 9000, tries)).as("from outside").isEqualTo(name);
@@ -422,10 +427,11 @@ class KernelPlaneTest {
   }
 
   /**
-   * Filters as Docker Engine 29 documents it for its nftables backend, which has no DOCKER-USER.
+   * Installs the firewall that Docker Engine 29 documents for its nftables backend, which has no
+   * DOCKER-USER chain.
    *
-   * @param others the verdict on new connections to the bridge from elsewhere: {@code accept} for a
-   *     network in the mode {@code nat-unprotected}, {@code drop} by default
+   * @param others the verdict for new connections from elsewhere to the bridge, which is {@code
+   *     accept} for a network in the mode {@code nat-unprotected} and {@code drop} by default
    */
   private void engineFirewall(String others) {
     String rules =
@@ -594,7 +600,10 @@ class KernelPlaneTest {
     assertThat(diagnose(0, false)).isEmpty();
   }
 
-  /** As far as it goes on a kernel without ESP: what shall be encrypted does not get through. */
+  /**
+   * This needs no ESP support in the kernel, because it only checks that unencrypted packets are
+   * blocked.
+   */
   @Test
   void packetsOfAnEncryptedOverlayNeitherLeaveNorEnterUnencrypted() throws Exception {
     assertThat(reaches("a", B, PATIENT)).isTrue();

@@ -35,7 +35,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a node's kernel shall do follows the state step by step as if it were worked out anew. */
+/**
+ * Checks that updating a node's kernel configuration incrementally gives the same result as
+ * computing it from scratch.
+ */
 class KernelPlannerTest {
   private static final int STEPS = 300;
 

@@ -23,7 +23,7 @@ class ListDifferenceTest {
     }
   }
 
-  /** Some of the first numbers, in order for the most part. */
+  /** Returns a random subset of the numbers 0 to 11, which is usually sorted. */
   private static List<Integer> some(Random random) {
     List<Integer> numbers = new ArrayList<>();
     for (int i = 0; i < 12; i++) {

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The builds and versions of nft that servers have, played by scripts. */
+/**
+ * Tests the different builds and versions of nft that servers have, using scripts that imitate
+ * them.
+ */
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(60)
 class NftTest {

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Requests per second, and CPU time per request of the process in the middle: direct, through the
- * balancer, and through HAProxy where it is installed. Client, server and proxies are processes of
- * their own; samples are taken in random order.
+ * Measures the requests per second and the proxy's CPU time per request for a direct connection,
+ * for the balancer, and for HAProxy if it is installed. Client, server and proxies run as separate
+ * processes, and samples are taken in random order.
  *
- * <p>Arguments: seconds per sample (0.4), samples per cell (3), threads of the balancer (1). With
- * the defaults it takes less than ten seconds.
+ * <p>The optional arguments are the seconds per sample (0.4), the samples per case (3) and the
+ * balancer's threads (1). With these defaults, a run takes less than ten seconds.
  */
 public final class BalancerMeasurement {
   private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
@@ -111,7 +111,7 @@ public final class BalancerMeasurement {
       plan.add(new Cell(target, false));
     }
     for (Cell cell : plan) {
-      sample(cell, duration); // warms up
+      sample(cell, duration); // This is the warm-up.
     }
     Map<Cell, List<Sample>> results =
         plan.stream().collect(Collectors.toMap(c -> c, c -> new ArrayList<>()));

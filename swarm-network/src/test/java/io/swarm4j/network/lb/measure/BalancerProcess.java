@@ -9,8 +9,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * A process with a balancer in front of one port; it prints the port that it listens on and ends
- * with its standard input.
+ * A program that runs a balancer in front of one port. It prints its own port, and exits when its
+ * standard input is closed.
  */
 final class BalancerProcess {
   private BalancerProcess() {}

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The processes of a measurement, which end with it. */
+/** Starts the child processes of a measurement, and stops them when it is closed. */
 final class Children implements AutoCloseable {
   private static final int MICROS_PER_TICK = 10_000;
   private final List<Process> processes = new ArrayList<>();
 
-  /** A JVM with one of this package's programs; its first line of output is a port. */
+  /** A child process and the port on which it listens. */
   record Child(int port, long pid) {}
 
   Child java(Class<?> program, String... args) throws IOException {
@@ -38,24 +38,24 @@ final class Children implements AutoCloseable {
     return process;
   }
 
-  /** CPU time of a process so far, user and system. */
+  /** Returns the user and system CPU time that a process has used, in microseconds. */
   static long cpuMicros(long pid) throws IOException {
     String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
 
-  /** Ends this process when its parent has closed the pipe to it, or is gone. */
+  /** Makes this process exit when its parent closes the standard input or dies. */
   static void endWithStandardInput() {
     Thread watcher =
         new Thread(
             () -> {
               try {
                 while (System.in.read() >= 0) {
-                  // nothing is ever said
+                  // The parent never sends any data.
                 }
               } catch (IOException e) {
-                // the parent is gone
+                // The parent has died.
               }
               Runtime.getRuntime().halt(0);
             });

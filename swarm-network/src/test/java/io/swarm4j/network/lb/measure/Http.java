@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
 
-/** The one request and the one response of the measurement: 1 KiB of content. */
+/** The fixed HTTP requests of the measurement, and its response with a body of 1 KiB. */
 final class Http {
   static final byte[] KEEP_ALIVE = "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII);
   static final byte[] CLOSE =

@@ -11,7 +11,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
-/** A client with 64 connections on one thread, each with one request under way. */
+/** A single-threaded client with 64 connections, each with one request in flight. */
 final class Load {
   static final int CONNECTIONS = 64;
 
@@ -29,7 +29,7 @@ final class Load {
     this.request = Http.direct(keepAlive ? Http.KEEP_ALIVE : Http.CLOSE);
   }
 
-  /** Repeats requests for a while, and tells how many were answered. */
+  /** Sends requests for the given time, and returns the number of responses. */
   long run(Duration duration) throws IOException {
     requests = 0;
     running = true;

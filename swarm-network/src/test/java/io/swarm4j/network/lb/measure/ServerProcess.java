@@ -11,7 +11,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
 /**
- * A process that answers HTTP on one thread; it prints its port and ends with its standard input.
+ * A single-threaded HTTP server. It prints its port, and exits when its standard input is closed.
  */
 final class ServerProcess {
   private final Selector selector = Selector.open();

@@ -1,4 +1,7 @@
-/** A first measurement of the balancer beside a direct connection and HAProxy; no test. */
+/**
+ * A benchmark that compares the balancer with a direct connection and with HAProxy. The build does
+ * not run it.
+ */
 @NullMarked
 package io.swarm4j.network.lb.measure;
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower that loses its connection to the leader finds out whether the leader has ended. */
+/**
+ * Tests how a follower that loses its connection to the leader finds out whether the leader has
+ * died.
+ */
 class LeaderWatchTest {
   private final VirtualTime time = new VirtualTime(1);
   private final List<String> stoodAgainst = new ArrayList<>();
@@ -94,7 +97,7 @@ class LeaderWatchTest {
 
     watch.broken();
     time.settle();
-    leader = null; // the first one was elected, or is about to be
+    leader = null; // The first follower has been elected, or is about to be.
     time.advance(Duration.ofSeconds(1));
     assertThat(stoodAgainst).hasSize(1);
   }

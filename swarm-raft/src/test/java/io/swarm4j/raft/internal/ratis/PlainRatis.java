@@ -30,8 +30,8 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis servers on loopback without any workaround but {@link HostGuard}. Only member a stands for
- * election, and it never steps down.
+ * Runs plain Ratis servers on loopback, with no workaround except {@link HostGuard}. Only member a
+ * starts elections, and it never steps down.
  */
 final class PlainRatis implements AutoCloseable {
   private static final TimeDuration NEVER = TimeDuration.valueOf(1, TimeUnit.HOURS);
@@ -58,7 +58,7 @@ final class PlainRatis implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Adds a member to the group, and holds its port. */
+  /** Adds a member to the group, and returns a socket that occupies its port. */
   ServerSocket reserve(String id) throws IOException {
     ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     peers.add(
@@ -126,7 +126,9 @@ final class PlainRatis implements AutoCloseable {
                 .build());
   }
 
-  /** Ratis has no listeners for these conditions; the test's timeout ends the wait. */
+  /**
+   * Polls a condition, because Ratis has no listener for it. The test's timeout bounds the wait.
+   */
   static void await(Callable<Boolean> condition) throws Exception {
     while (!condition.call()) {
       if (Thread.interrupted()) {

@@ -47,13 +47,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Canaries: each shows on plain Ratis the behaviour that a workaround exists for. When one fails
- * after an upgrade of Ratis, delete it together with the class that it names.
+ * Each test demonstrates a behaviour of plain Ratis that a workaround exists for. If a test fails
+ * after an upgrade of Ratis, delete it together with the workaround class that it names.
  */
 @Tag("slow")
 @Timeout(60)
 class RatisBehaviourTest {
-  /** How long Ratis gets to do what it is expected not to do. A slow machine fails no test. */
+  /**
+   * How long a test waits to confirm that Ratis does not do something. A slow machine cannot make a
+   * test fail.
+   */
   private static final int GRACE_MILLIS = 300;
 
   @TempDir private Path directory;
@@ -251,7 +254,10 @@ class RatisBehaviourTest {
     }
   }
 
-  /** A deadlock of class initializers, a full disk and a power failure cannot be staged here. */
+  /**
+   * Some workarounds cannot be tested here, because they need a class initializer deadlock, a full
+   * disk or a power failure. They must be reviewed by hand after an upgrade.
+   */
   @Test
   void theVersionIsTheOneWhoseSourcesWereReviewed() throws IOException {
     Properties artifact = new Properties();
@@ -281,7 +287,7 @@ class RatisBehaviourTest {
     return condition.call();
   }
 
-  /** What member a would send as the leader: the first entries, all committed. */
+  /** Returns the request in which member a would send the first entries, all of them committed. */
   private static AppendEntriesRequestProto entries(RaftServer.Division to, int count) {
     AppendEntriesRequestProto.Builder request =
         AppendEntriesRequestProto.newBuilder()
@@ -298,7 +304,7 @@ class RatisBehaviourTest {
     return request.build();
   }
 
-  /** What Ratis logs from that level on while the work runs. */
+  /** Runs the work, and returns the messages that Ratis logs at the given level or above. */
   private static List<String> logged(Level level, Callable<?> work) throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
     AppenderBase<ILoggingEvent> collector =
