@@ -1,8 +1,10 @@
-/** Addresses, ports, service discovery, load balancing and data planes. */
+/**
+ * The networking of Swarm4J: address and port allocation, service discovery, load balancing and the data planes.
+ */
 module io.swarm4j.network {
   requires transitive io.swarm4j.core;
   requires org.slf4j;
-  // for Netty, which is in here under names of its own
+  // The relocated copy of Netty in this module needs the following modules.
   requires java.logging;
   requires java.naming;
   requires jdk.unsupported;

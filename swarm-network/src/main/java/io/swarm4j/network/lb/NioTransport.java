@@ -10,10 +10,10 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** Channels and selectors of the JDK. */
+/** The transport that uses the JDK's channels and selectors. */
 final class NioTransport implements Transport {
 
-  /** How the JDK opens a channel of some family. */
+  /** A JDK factory method that opens a channel for a protocol family. */
   private interface Opening<C> {
     C open(ProtocolFamily family) throws IOException;
   }
@@ -61,7 +61,10 @@ final class NioTransport implements Transport {
     }
   }
 
-  /** The selector holds on to cancelled sockets until then. */
+  /**
+   * Returns true, because the JDK's selector keeps a cancelled socket registered until its next
+   * select.
+   */
   @Override
   public boolean closesAfterWait() {
     return true;

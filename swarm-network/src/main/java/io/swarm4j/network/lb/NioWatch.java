@@ -9,7 +9,7 @@ import io.netty.channel.nio.NioIoOps;
 import java.io.Closeable;
 import java.nio.channels.SelectableChannel;
 
-/** A watch by a selector of the JDK. */
+/** Watches a socket with a JDK selector. */
 final class NioWatch extends Watch implements NioIoHandle {
   private final SelectableChannel channel;
 

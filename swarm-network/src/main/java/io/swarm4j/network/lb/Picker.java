@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses among the backends of one configuration. Immutable, thread-safe. */
+/**
+ * A load-balancing algorithm over the backends of one configuration. Implementations are immutable
+ * and thread-safe.
+ */
 interface Picker {
 
   /**
-   * Chooses.
+   * Chooses the backend for a connection.
    *
-   * @param turn rises by one with each choice
-   * @param client stands for the client's address
-   * @param eligible who can be chosen at all
-   * @return null if no backend is eligible
+   * @param turn a counter that increases by one with each choice
+   * @param client a hash of the client's address
+   * @param eligible tests whether a backend may be chosen
+   * @return the backend, or null if no backend is eligible
    */
   @Nullable Target pick(int turn, long client, Predicate<Target> eligible);
 
@@ -26,7 +29,10 @@ interface Picker {
     };
   }
 
-  /** The next backend; each stands in the schedule as often as its weight says, well spread. */
+  /**
+   * Weighted round robin. Each backend appears in a precomputed schedule in proportion to its
+   * weight, with its entries spread evenly.
+   */
   final class RoundRobin implements Picker {
     private static final int MAX_LENGTH = 4096;
 
@@ -48,7 +54,10 @@ interface Picker {
       return b == 0 ? a : gcd(b, a % b);
     }
 
-    /** Each time the backend that is furthest behind its share. */
+    /**
+     * Builds the schedule by repeatedly picking the backend that is furthest behind its weighted
+     * share.
+     */
     private static Target[] spread(List<Target> targets, int length) {
       long sum = targets.stream().mapToLong(RoundRobin::weight).sum();
       long[] credit = new long[targets.size()];
@@ -77,7 +86,7 @@ interface Picker {
     }
   }
 
-  /** The backend with the fewest connections for its weight. */
+  /** Chooses the backend with the fewest connections relative to its weight. */
   final class LeastConnections implements Picker {
     private final Target[] targets;
 
@@ -102,11 +111,15 @@ interface Picker {
   }
 
   /**
-   * A table that each backend fills by an order of its own (Eisenbud and others, "Maglev: A Fast
-   * and Reliable Software Network Load Balancer", 2016, section 3.4).
+   * Consistent hashing with a lookup table that each backend fills in its own pseudo-random order.
+   * See Eisenbud et al., "Maglev: A Fast and Reliable Software Network Load Balancer", 2016,
+   * section 3.4.
    */
   final class Maglev implements Picker {
-    /** Primes; the table is about a hundred times larger than the number of backends. */
+    /**
+     * The possible table sizes, which are primes. The smallest size with at least 100 entries per
+     * backend is used.
+     */
     private static final int[] SIZES = {251, 1_021, 4_093, 16_381, 65_537, 655_373};
 
     private static final int ENTRIES_PER_BACKEND = 100;

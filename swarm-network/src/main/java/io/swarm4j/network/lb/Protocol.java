@@ -1,12 +1,12 @@
 package io.swarm4j.network.lb;
 
-/** What a {@link Frontend} accepts. */
+/** The transport protocol of a {@link Frontend}. */
 public enum Protocol {
-  /** Connections. */
+  /** Balances TCP connections. */
   TCP,
   /**
-   * Datagrams. All that a client sends from one port is a flow, goes to one backend, and ends when
-   * nothing has been sent either way for a while, or at once when its backend is withdrawn.
+   * Balances UDP flows. All datagrams from one client address and port form a flow and go to the
+   * same backend. A flow ends after an idle timeout, or immediately when its backend is removed.
    */
   UDP
 }

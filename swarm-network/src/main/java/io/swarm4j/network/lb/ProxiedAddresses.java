@@ -12,14 +12,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For whom a client connects, as its PROXY protocol header says.
+ * The addresses of the original connection, as a proxy reports them in a PROXY protocol header.
  *
- * @param from the address of the client's client; null if the header does not tell, as that of a
+ * @param from the address of the original client; null if the header has no addresses, as for a
  *     health check
- * @param at the address that it connected to; null as well then
+ * @param at the address to which the original client connected; null if {@code from} is null
  */
 record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAddress at) {
-  /** The longest header of version 1; one of version 2 may be as long only with what we skip. */
+  /**
+   * The maximum accepted length of a PROXY protocol header. A version 2 header gets this long only
+   * through extensions, which are skipped.
+   */
   static final int MAX_LENGTH = 536;
 
   private static final int MAX_LINE_LENGTH = 107;
@@ -32,7 +35,7 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
   private static final int V6_BYTES = 16;
   private static final ProxiedAddresses NOBODY = new ProxiedAddresses(null, null);
 
-  /** The first bytes are no header. */
+  /** Thrown if a connection does not begin with a valid PROXY protocol header. */
   static final class MalformedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -42,9 +45,9 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
   }
 
   /**
-   * Reads a header off the front of {@code bytes}.
+   * Parses and consumes a PROXY protocol header at the start of {@code bytes}.
    *
-   * @return null, with nothing read, if more bytes are needed
+   * @return the addresses, or null if the header is incomplete, in which case nothing is consumed
    */
   static @Nullable ProxiedAddresses read(ByteBuf bytes) throws MalformedException {
     int available = bytes.readableBytes();

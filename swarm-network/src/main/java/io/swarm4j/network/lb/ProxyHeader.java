@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 
 /**
- * Writes the header by which a backend learns who connected to whom, as HAProxy's "The PROXY
- * protocol" defines it.
+ * Writes the PROXY protocol header that tells a backend the source and destination of the client's
+ * connection. The format is defined in HAProxy's "The PROXY protocol".
  */
 final class ProxyHeader {
   static final byte[] SIGNATURE = {
@@ -21,11 +21,11 @@ final class ProxyHeader {
   private ProxyHeader() {}
 
   /**
-   * Appends the header for a client's connection.
+   * Appends the header for a client's connection to the buffer {@code to}.
    *
-   * @param version not {@link ProxyProtocol#NONE}
+   * @param version the header version, which must not be {@link ProxyProtocol#NONE}
    * @param from the client's address
-   * @param at the address that it connected to
+   * @param at the address to which the client connected
    */
   static void write(
       ProxyProtocol version, InetSocketAddress from, InetSocketAddress at, ByteBuf to) {
@@ -67,7 +67,7 @@ final class ProxyHeader {
     return address.getAddress().getAddress().length == 4;
   }
 
-  /** The address without the scope that Java appends to a link-local one. */
+  /** Formats an IP address without the zone that Java appends to a link-local address. */
   private static String text(InetSocketAddress address) {
     String text = address.getAddress().getHostAddress();
     int scope = text.indexOf('%');

@@ -16,17 +16,18 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread with one selector, and what the sessions on it share. Everything beyond {@code
- * execute} and {@code schedule} is for the loop's own thread only.
+ * An event loop of the balancer: one thread with one selector, and the buffers and state that its
+ * sessions share. Except for {@code execute} and {@code schedule}, its methods must be called on
+ * the loop's own thread.
  *
- * <p>It stands alone, not in a Netty event loop group: a group reports its end through Netty's
- * global executor, whose thread is not a daemon and outlives the balancer.
+ * <p>The loop does not belong to a Netty event loop group. A group reports its termination through
+ * Netty's global executor, whose thread is not a daemon and would outlive the balancer.
  */
 final class ProxyLoop extends SingleThreadIoEventLoop {
-  /** Size of the shared buffer: large, since each byte costs less the more of them go at once. */
+  /** The size of the shared read buffer. It is large because larger reads cost less per byte. */
   private static final int SCRATCH_BYTES = 256 * 1024;
 
-  /** What a socket may give at once while a lot is kept for others. */
+  /** The reduced size of a single read while the loop buffers a lot of data for slow receivers. */
   private static final int SCARCE_BYTES = 16 * 1024;
 
   private static final int LARGEST_DATAGRAM = 65_535;
@@ -54,7 +55,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     this.connectTimeout = connectTimeout;
   }
 
-  /** Where its sockets come from. */
+  /** Returns the transport that creates this loop's sockets. */
   Transport transport() {
     return transport;
   }
@@ -63,7 +64,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     relays = newRelays;
   }
 
-  /** The relays of injected faults; null if backends are called directly. */
+  /** Returns the fault-injection relays, or null if the balancer connects to backends directly. */
   @Nullable BackendRelays relays() {
     return relays;
   }
@@ -76,22 +77,25 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     return connectTimeout;
   }
 
-  /** The sessions whose connection to a backend is under way. */
+  /** Returns the sessions that are still connecting to a backend. */
   Set<ProxySession> connecting() {
     return connecting;
   }
 
-  /** All sessions. */
+  /** Returns all open sessions on this loop. */
   Set<ProxySession> sessions() {
     return sessions;
   }
 
-  /** The sockets for datagrams. */
+  /** Returns the UDP listeners on this loop. */
   Set<UdpListener> datagramListeners() {
     return datagramListeners;
   }
 
-  /** Where to read a datagram into, valid until the caller returns to the loop. */
+  /**
+   * Returns the shared buffer for reading a datagram. Its content is valid only until the caller
+   * returns to the event loop.
+   */
   ByteBuffer datagramBuffer() {
     ByteBuffer buffer = datagram;
     if (buffer == null) {
@@ -101,22 +105,26 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     return buffer;
   }
 
-  /** Makes those that still connect look again whether their backend is offered, and flows. */
+  /**
+   * Moves the sessions that are still connecting to a removed backend to another backend, and
+   * closes the UDP flows of removed backends.
+   */
   void reconsider() {
     List.copyOf(connecting).forEach(ProxySession::reconsider);
     datagramListeners.forEach(UdpListener::reconsider);
   }
 
-  /** Ends all that a backend serves, by a reset. */
+  /** Cuts all TCP sessions and UDP flows of a backend on this loop. */
   void cut(String backendId) {
     List.copyOf(sessions).forEach(session -> session.cut(backendId));
     datagramListeners.forEach(listener -> listener.cut(backendId));
   }
 
   /**
-   * Closes something once this turn's events are handled and, where the selector holds on to the
-   * sockets whose keys were cancelled, after the next wait: closing them before costs two more
-   * system calls each, and leaves a listening port taken.
+   * Closes a resource after the current events have been handled. With the JDK's selector, the
+   * close is further delayed until after the next select, which releases cancelled sockets. Closing
+   * such a socket earlier would cost two more system calls, and would leave a listening port in
+   * use.
    */
   void closeLater(Closeable closeable) {
     if (isShuttingDown()) {
@@ -126,7 +134,10 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     }
   }
 
-  /** An empty buffer to read into, valid until the caller returns to the loop. */
+  /**
+   * Returns the shared read buffer, cleared. Its content is valid only until the caller returns to
+   * the event loop.
+   */
   ByteBuf scratch() {
     ByteBuf buffer = scratch;
     if (buffer == null) {
@@ -137,14 +148,18 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * How much a socket may give at once. What its peer does not take has to be kept; this bounds the
-   * sum, however many peers are slow.
+   * Returns the maximum number of bytes to read from a socket at once. Bytes that the receiver does
+   * not accept must be buffered, so the limit drops while a lot is buffered. This restrains the
+   * memory use when many receivers are slow.
    */
   int readLimit() {
     return kept < A_LOT_KEPT ? SCRATCH_BYTES : SCARCE_BYTES;
   }
 
-  /** Takes what is left in the scratch buffer out of it; to be given back by {@link #release}. */
+  /**
+   * Returns the unsent bytes of the shared read buffer in a buffer that the caller owns. The caller
+   * must pass that buffer to {@link #release} afterwards.
+   */
   ByteBuf keepScratch() {
     ByteBuf rest = Objects.requireNonNull(scratch);
     int length = rest.readableBytes();
@@ -157,7 +172,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     return rest;
   }
 
-  /** Ends the keeping of a buffer. */
+  /** Releases a buffer that {@link #keepScratch} returned. */
   void release(ByteBuf rest) {
     kept -= rest.capacity();
     rest.release();
@@ -175,15 +190,19 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
     return handled;
   }
 
-  /** Whether the next select must not block. */
+  /**
+   * Returns whether the next select must not block. That is also the case during shutdown, and
+   * while sockets wait to be closed.
+   */
   @Override
   protected boolean hasTasks() {
     return super.hasTasks() || isShuttingDown() || !closing.isEmpty() || !closingNow.isEmpty();
   }
 
   /**
-   * Not before a whole turn: Netty closes what is watched in a turn that begins after the shutdown
-   * did, and would leave it open for ever if there were none.
+   * Delays the shutdown by one full iteration of the loop. Netty closes the registered sockets only
+   * in an iteration that starts after the shutdown began, so without that iteration they would stay
+   * open forever.
    */
   @Override
   protected boolean confirmShutdown() {
@@ -208,7 +227,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   }
 
   private static void closeAll(List<Closeable> closeables) {
-    // One may lead to the closing of another, which is then the last of them.
+    // Use an index, because closing one resource may append another to the list.
     for (int i = 0; i < closeables.size(); i++) {
       Sockets.closeQuietly(closeables.get(i));
     }

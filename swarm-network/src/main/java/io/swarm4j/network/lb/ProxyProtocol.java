@@ -1,14 +1,14 @@
 package io.swarm4j.network.lb;
 
 /**
- * Whether a backend is told the client's true address, by a PROXY protocol header in front of the
- * client's first byte.
+ * Whether the balancer sends a PROXY protocol header before the client's first byte, to tell the
+ * backend the client's real address.
  */
 public enum ProxyProtocol {
-  /** Nothing is sent; the backend sees the balancer's address. */
+  /** Sends no header, so the backend sees only the balancer's address. */
   NONE,
-  /** The text header, version 1. */
+  /** Sends the text header of version 1. */
   V1,
-  /** The binary header, version 2. */
+  /** Sends the binary header of version 2. */
   V2
 }

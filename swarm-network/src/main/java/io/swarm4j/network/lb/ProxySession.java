@@ -14,18 +14,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection and the backend connection that serves it, from accept to the end. Confined
- * to the loop that accepted.
+ * Relays one client's TCP connection to a backend, from accept to close. A session owns both
+ * sockets, their unsent bytes and its timers, and is confined to the loop that accepted the
+ * connection.
  *
- * <p>The client is not read before a backend took the connection, so a failed attempt costs it
- * nothing but time: the next backend is tried, each at most once. An end of stream is passed on as
- * such, each direction by itself; a failure of one side is passed on as a reset. A side that does
- * not read makes the other not be read: at most one buffer is kept per direction.
+ * <p>The client's data is not read until a backend has accepted the connection, so a failed attempt
+ * only costs time. The session then tries the next backend, and tries each backend at most once. An
+ * end of stream is forwarded separately in each direction, and a failure on one side is forwarded
+ * as a reset.
+ *
+ * <p>While one side does not accept data, the session stops reading from the other side. This slows
+ * down the sender, but limits the memory to one buffer per direction.
  */
 final class ProxySession {
   private static final Logger log = LoggerFactory.getLogger(ProxySession.class);
 
-  /** Reads in which a cut session takes all that the socket of its backend may hold. */
+  /**
+   * The maximum number of reads with which a session that is being cut forwards the data left in
+   * the backend's socket. It is enough to empty the socket's receive buffer.
+   */
   private static final int MAX_LAST_READS = 32;
 
   private final ProxyLoop loop;
@@ -53,7 +60,7 @@ final class ProxySession {
     this.client = new ProxySocket(this, client);
   }
 
-  /** Serves a connection that was just accepted. */
+  /** Starts a session for a connection that was just accepted. */
   static void start(ProxyLoop loop, Listener listener, StreamSocket client) {
     FrontendState frontend = listener.frontend();
     frontend.opened();
@@ -97,7 +104,10 @@ final class ProxySession {
     }
   }
 
-  /** What comes behind the header is kept for the backend. */
+  /**
+   * Reads the client's PROXY protocol header, and connects to a backend once the header is
+   * complete. Any bytes after the header are kept for the backend.
+   */
   private void readHeader() throws IOException {
     ByteBuf scratch = loop.scratch();
     ByteBuf before = early;
@@ -128,7 +138,10 @@ final class ProxySession {
     }
   }
 
-  /** Where the client is, or says it is. */
+  /**
+   * Returns the client's address from its PROXY protocol header, or the socket's remote address if
+   * the header gave none.
+   */
   private InetSocketAddress clientAddress() throws IOException {
     InetSocketAddress from = claimed == null ? null : claimed.from();
     return from != null ? from : client.socket().remoteAddress();
@@ -143,13 +156,13 @@ final class ProxySession {
     try {
       return Mix.of(clientAddress().getAddress());
     } catch (IOException e) {
-      return 0; // it has gone already, as the next step will show
+      return 0; // The client has already disconnected, which the next step will detect.
     }
   }
 
   private void connect() {
     while (!closed) {
-      // Asked anew for each attempt: the listener may have got another frontend meanwhile.
+      // Read the frontend for each attempt, because the listener may have been given another one.
       FrontendState now = listener.frontend();
       Target next = now.next(tried, clientHash(), loop.ticker().nanoTime());
       if (next == null) {
@@ -182,7 +195,7 @@ final class ProxySession {
                 from.remoteAddress(), from.localAddress(), chosen.id(), chosen.address()));
   }
 
-  /** Starts to connect; true if the connection stands already. */
+  /** Starts connecting to a backend, and returns true if the connection is already established. */
   private boolean dial(InetSocketAddress address) throws IOException {
     ProxySocket endpoint = new ProxySocket(this, loop.transport().open(address));
     backend = endpoint;
@@ -223,7 +236,7 @@ final class ProxySession {
     }
   }
 
-  /** Leaves a backend that has not taken the connection yet, and tries the next. */
+  /** Abandons the pending connection attempt, and tries the next backend. */
   private void retry(Exception cause) {
     Target current = target;
     if (current != null) {
@@ -244,7 +257,10 @@ final class ProxySession {
     tried.add(failed.backend());
   }
 
-  /** Tries elsewhere if the backend that is being connected to is no longer offered. */
+  /**
+   * Tries another backend if the backend of the pending connection attempt has been removed from
+   * the configuration.
+   */
   void reconsider() {
     if (target != null && !listener.frontend().offers(target.backend())) {
       retry(new IOException("withdrawn"));
@@ -293,7 +309,10 @@ final class ProxySession {
     }
   }
 
-  /** Both sides see a reset, so that neither keeps using what the other has forgotten. */
+  /**
+   * Resets the session if it has been idle for too long, and otherwise schedules the next check.
+   * Both sides get the reset, so that neither keeps using a connection that the other has dropped.
+   */
   private void checkIdleness() {
     long left = idleNanos - (loop.ticker().nanoTime() - lastActive);
     if (left > 0) {
@@ -305,9 +324,12 @@ final class ProxySession {
   }
 
   /**
-   * Ends the session if that backend serves it, or makes it try another one. What the backend has
-   * sent before is passed on, for that may be a last answer; then the client sees an orderly end if
-   * the backend has told of one, else a reset.
+   * Closes the session if the given backend serves it, or tries another backend if the session is
+   * still connecting.
+   *
+   * <p>Data that the backend has already sent is forwarded first, because it may be a final
+   * response. The client then sees a normal end of stream if the backend sent one, and a reset
+   * otherwise.
    */
   void cut(String backendId) {
     if (target != null && target.backend().id().equals(backendId)) {
@@ -321,7 +343,10 @@ final class ProxySession {
     }
   }
 
-  /** A client that does not take the rest at once has until the limit for it. */
+  /**
+   * Forwards the backend's remaining data to the client, and then closes the session. If the client
+   * does not accept everything at once, this method is called again until {@code cutLimit} expires.
+   */
   private void passOnRest() {
     ProxySocket from = backend;
     if (from == null) {
@@ -344,8 +369,8 @@ final class ProxySession {
   }
 
   /**
-   * One of the sockets has become ready. Nothing may escape from here: an exception would stall the
-   * loop, an error end it.
+   * Handles a readiness event of one of the two sockets. This method must not throw, because an
+   * exception would stall the event loop and an error would terminate it.
    */
   void ready(ProxySocket endpoint, int ops) {
     try {
@@ -381,12 +406,14 @@ final class ProxySession {
   }
 
   /**
-   * One read for each turn, so that a bulk transfer does not make the others wait.
+   * Reads once from one socket and forwards the data to the other. A single read per event keeps a
+   * bulk transfer from delaying the other sessions.
    *
-   * @return whether anything came
+   * @return whether any bytes were read
    */
   private boolean relay(ProxySocket from, ProxySocket to) throws IOException {
-    // The selector may report what was true before this turn changed the interest.
+    // The selector may still report an event for an interest that was removed earlier in this
+    // iteration.
     if (from.inputEnded() || to.hasUnsent()) {
       from.ignore(Watch.READ);
       return false;
@@ -406,7 +433,10 @@ final class ProxySession {
     return length > 0;
   }
 
-  /** Sends the scratch buffer, and keeps what the socket does not take. */
+  /**
+   * Writes the shared read buffer to a socket, and buffers the bytes that the socket does not
+   * accept.
+   */
   private void send(ByteBuf scratch, ProxySocket to) throws IOException {
     if (scratch.isReadable()) {
       to.write(scratch);
@@ -429,12 +459,13 @@ final class ProxySession {
     if (from.outputEnded()) {
       close(false);
     } else {
-      from.ignore(Watch.READ); // a system call, which a socket that is closed now does not need
+      // This costs a system call, so it is skipped above, where the socket is closed anyway.
+      from.ignore(Watch.READ);
       to.shutdownOutput();
     }
   }
 
-  /** Ends both connections in an orderly way, though there may be more to relay. */
+  /** Closes both connections without a reset, even if there is more data to relay. */
   void end() {
     close(false);
   }

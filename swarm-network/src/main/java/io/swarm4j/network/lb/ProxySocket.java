@@ -5,8 +5,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two sockets of a {@link ProxySession}: what it waits for, and the bytes it could not
- * send yet. Confined to the session's loop.
+ * One of the two sockets of a {@link ProxySession}, with the events that it waits for and the bytes
+ * that it could not send yet. An instance is confined to the session's loop.
  */
 final class ProxySocket implements Watcher {
   private final ProxySession session;
@@ -27,7 +27,9 @@ final class ProxySocket implements Watcher {
     return socket;
   }
 
-  /** Starts to wait for events, on the loop and in its thread. */
+  /**
+   * Registers the socket with the loop for the given events. Must be called on the loop's thread.
+   */
   void register(ProxyLoop loop, int interest) throws IOException {
     watch.begin(loop, interest);
   }
@@ -40,17 +42,25 @@ final class ProxySocket implements Watcher {
     watch.ignore(ops);
   }
 
-  /** Reads at most so many bytes; -1 at the end of the stream. */
+  /**
+   * Reads at most {@code limit} bytes. Returns the number of bytes read, or -1 at the end of the
+   * stream.
+   */
   int read(ByteBuf into, int limit) throws IOException {
     return socket.read(into, limit);
   }
 
-  /** Sends what the socket takes. The caller keeps the rest. */
+  /**
+   * Writes as many bytes as the socket accepts. The remaining bytes stay in the caller's buffer.
+   */
   void write(ByteBuf from) throws IOException {
     socket.write(from);
   }
 
-  /** Hands over bytes to be sent by {@link #flush}, which come before anything else. */
+  /**
+   * Takes ownership of unsent bytes, which {@link #flush} must send before anything else is
+   * written.
+   */
   void keep(ByteBuf rest) {
     unsent = rest;
   }
@@ -59,7 +69,7 @@ final class ProxySocket implements Watcher {
     return unsent != null;
   }
 
-  /** Sends what was kept; whether all of it is gone. */
+  /** Writes the buffered bytes, and returns whether all of them have been sent. */
   boolean flush(ProxyLoop loop) throws IOException {
     ByteBuf rest = unsent;
     if (rest == null) {
@@ -91,9 +101,9 @@ final class ProxySocket implements Watcher {
   }
 
   /**
-   * Closes the socket.
+   * Closes the socket and discards any unsent bytes.
    *
-   * @param reset whether the other side shall see a reset, not an orderly end
+   * @param reset whether the peer should see a reset instead of a normal end of stream
    */
   void close(ProxyLoop loop, boolean reset) {
     closed = true;
@@ -111,7 +121,7 @@ final class ProxySocket implements Watcher {
     }
   }
 
-  /** Makes the other side see the end of the stream. */
+  /** Shuts down the sending direction, so that the peer sees the end of the stream. */
   void shutdownOutput() throws IOException {
     socket.shutdownOutput();
   }

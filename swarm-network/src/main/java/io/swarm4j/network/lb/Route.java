@@ -4,9 +4,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What one configuration says of a frontend. Immutable, thread-safe. */
+/**
+ * The backends and balancing settings of a frontend in one configuration. This class is immutable
+ * and thread-safe.
+ */
 final class Route {
-  /** Leads to no backend. */
+  /** A route without backends. */
   static final Route NOWHERE =
       new Route(Algorithm.ROUND_ROBIN, ProxyProtocol.NONE, FrontendOptions.NONE, List.of());
 

@@ -3,14 +3,16 @@ package io.swarm4j.network.lb;
 import java.util.List;
 
 /**
- * A listening address and who serves it, as read from what runs, not from a configuration.
+ * A listening address and its backends, read from the running balancer instead of from its
+ * configuration.
  *
- * @param listening the address
- * @param backends among whom its next connection is given; empty if it is reset
+ * @param listening the listening address
+ * @param backends the backends among which the next connection is assigned; if the list is empty,
+ *     the connection is reset
  */
 public record Serving(Listening listening, List<Backend> backends) {
 
-  /** Copies the list. */
+  /** Creates an instance with an immutable copy of the list. */
   public Serving {
     backends = List.copyOf(backends);
   }

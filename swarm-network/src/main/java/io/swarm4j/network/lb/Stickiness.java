@@ -4,7 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which client was served by which backend last; bounded, the oldest go first. Thread-safe. */
+/**
+ * Remembers which backend last served each client. When the table is full, the least recently used
+ * entry is evicted. This class is thread-safe.
+ */
 final class Stickiness {
   private static final int MAX_COUNT = 65_536;
 
@@ -12,7 +15,10 @@ final class Stickiness {
 
   private record Seen(String backend, long until) {}
 
-  /** The id of the backend; null if there is none, or it is too long ago. */
+  /**
+   * Returns the id of the backend that last served the client, or null if there is none or the
+   * entry has expired.
+   */
   synchronized @Nullable String last(long client, long now) {
     Seen last = seen.get(client);
     return last == null || last.until - now < 0 ? null : last.backend;

@@ -4,36 +4,42 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** One end of a TCP connection. Never blocks; confined to one loop. */
+/** One end of a TCP connection. The socket never blocks, and is confined to one event loop. */
 interface StreamSocket extends WatchedSocket {
 
   /**
-   * Begins to connect.
+   * Starts connecting to an address.
    *
-   * @return whether the connection stands already
+   * @return whether the connection is already established
    */
   boolean connect(InetSocketAddress address) throws IOException;
 
   /**
-   * Whether the connection stands.
+   * Returns whether the pending connection has been established.
    *
-   * @throws IOException if it could not be made
+   * @throws IOException if the connection attempt has failed
    */
   boolean finishConnect() throws IOException;
 
-  /** Reads at most so many bytes into a direct buffer; -1 at the end of the stream. */
+  /**
+   * Reads at most {@code limit} bytes into a direct buffer. Returns the number of bytes read, or -1
+   * at the end of the stream.
+   */
   int read(ByteBuf into, int limit) throws IOException;
 
-  /** Sends from a direct buffer what the socket takes; the rest stays there. */
+  /**
+   * Writes as many bytes from a direct buffer as the socket accepts. The remaining bytes stay in
+   * the buffer.
+   */
   void write(ByteBuf from) throws IOException;
 
-  /** Makes the other side see the end of the stream. */
+  /** Shuts down the sending direction, so that the peer sees the end of the stream. */
   void shutdownOutput() throws IOException;
 
-  /** Finds out by itself that the other side has vanished. */
+  /** Enables TCP keep-alive, which detects a peer that has disappeared. */
   void keepAlive() throws IOException;
 
-  /** Makes the other side see a reset once this is closed. */
+  /** Makes a later close send a reset to the peer. */
   void resetOnClose();
 
   InetSocketAddress remoteAddress() throws IOException;

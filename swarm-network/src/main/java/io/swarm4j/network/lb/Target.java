@@ -1,4 +1,7 @@
 package io.swarm4j.network.lb;
 
-/** A backend as one frontend knows it, together with the counts that all frontends share. */
+/**
+ * A backend as one frontend configures it, together with the connection counts that all frontends
+ * share.
+ */
 record Target(Backend backend, BackendState state) {}

@@ -9,13 +9,18 @@ import java.net.StandardProtocolFamily;
 import org.slf4j.LoggerFactory;
 
 /**
- * How this package opens sockets, and waits for them. The family of a socket follows the address: a
- * dual-stack socket bound to 0.0.0.0 would listen on IPv6 too.
+ * Creates the balancer's sockets and the I/O handlers that wait for their events.
+ *
+ * <p>Each socket gets the protocol family of its address, because a dual-stack socket bound to
+ * 0.0.0.0 would also listen on IPv6.
  */
 interface Transport {
   int BACKLOG = 4096;
 
-  /** By epoll, where the machine has it and this JVM may use it; else by what the JDK has. */
+  /**
+   * Returns the epoll transport if the platform supports it and the JVM allows native access, and
+   * the JDK's transport otherwise.
+   */
   static Transport best() {
     if (!NativeAccess.isGranted()) {
       LoggerFactory.getLogger(Transport.class)
@@ -30,22 +35,25 @@ interface Transport {
     return new NioTransport();
   }
 
-  /** What a loop waits with. */
+  /** Returns the factory for the I/O handler with which an event loop waits for events. */
   IoHandlerFactory handlers();
 
-  /** A listening socket on an address. */
+  /** Opens a TCP socket that listens on the address. */
   ListenSocket listen(InetSocketAddress address) throws IOException;
 
-  /** A socket that can connect to an address, and does not delay small writes. */
+  /** Opens an unconnected TCP socket for the family of the address, with TCP_NODELAY enabled. */
   StreamSocket open(InetSocketAddress address) throws IOException;
 
-  /** A socket for datagrams to an address of this machine. */
+  /** Opens a UDP socket that is bound to a local address. */
   PacketSocket bindPacket(InetSocketAddress address) throws IOException;
 
-  /** A socket for datagrams from and to an address elsewhere, and no other. */
+  /**
+   * Opens a UDP socket that is connected to the address, and so exchanges datagrams only with that
+   * peer.
+   */
   PacketSocket connectPacket(InetSocketAddress address) throws IOException;
 
-  /** Whether a socket that is watched may only be closed after the next wait. */
+  /** Returns whether a registered socket may be closed only after the loop's next select. */
   boolean closesAfterWait();
 
   static StandardProtocolFamily family(InetSocketAddress address) {

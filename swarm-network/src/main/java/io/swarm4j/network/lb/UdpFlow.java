@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** What one client sends to one backend, and the replies. Confined to the loop of its listener. */
+/**
+ * The datagrams between one UDP client and the backend that was chosen for it. An instance is
+ * confined to the loop of its listener.
+ */
 final class UdpFlow implements Watcher {
   private static final int DATAGRAMS_PER_TURN = 64;
 
@@ -67,7 +70,8 @@ final class UdpFlow implements Watcher {
 
   void send(ByteBuffer datagram) throws IOException {
     lastActive = loop.ticker().nanoTime();
-    socket.send(datagram); // what does not fit into the send buffer is lost, as datagrams are
+    // A datagram that does not fit into the send buffer is dropped, which UDP allows.
+    socket.send(datagram);
   }
 
   @Override
@@ -76,7 +80,7 @@ final class UdpFlow implements Watcher {
     try {
       for (int i = 0; i < DATAGRAMS_PER_TURN; i++) {
         buffer.clear();
-        // An empty datagram is one, too: only the position tells it from none.
+        // An empty datagram is valid, so only a null sender means that nothing was received.
         if (socket.receive(buffer) == null) {
           return;
         }
@@ -88,7 +92,7 @@ final class UdpFlow implements Watcher {
     }
   }
 
-  /** Ends it, if the loop does not. */
+  /** Stops watching the flow's socket and closes it. */
   void close() {
     watch.end(loop, socket);
   }

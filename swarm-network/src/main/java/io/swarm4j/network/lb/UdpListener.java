@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A socket for datagrams and the flows of its clients. Confined to one loop, but for the frontend.
+ * A UDP socket of the balancer, together with the flows of its clients. An instance is confined to
+ * one event loop, except that other threads may read and replace its frontend.
  */
 final class UdpListener implements BoundSocket, Watcher {
   private static final Logger log = LoggerFactory.getLogger(UdpListener.class);
@@ -32,7 +33,9 @@ final class UdpListener implements BoundSocket, Watcher {
   private final Watch watch;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(LARGEST_DATAGRAM);
 
-  /** By client, the one that was idle for longest first. */
+  /**
+   * The flows by client address, starting with the flow whose client has been silent the longest.
+   */
   private final Map<InetSocketAddress, UdpFlow> flows = new LinkedHashMap<>(16, 0.75f, true);
 
   private volatile FrontendState frontend;
@@ -105,7 +108,10 @@ final class UdpListener implements BoundSocket, Watcher {
     return new Listening(frontend.id(), requested, actual);
   }
 
-  /** Ends the flows whose backend is not offered any more: their next datagrams go elsewhere. */
+  /**
+   * Closes the flows whose backend has been removed from the configuration, so that their clients'
+   * next datagrams go to another backend.
+   */
   void reconsider() {
     FrontendState now = frontend;
     List.copyOf(flows.values()).stream()
@@ -113,7 +119,7 @@ final class UdpListener implements BoundSocket, Watcher {
         .forEach(this::end);
   }
 
-  /** Ends the flows of a backend. */
+  /** Closes all flows of a backend. */
   void cut(String backendId) {
     List.copyOf(flows.values()).stream()
         .filter(flow -> flow.target().backend().id().equals(backendId))
@@ -137,7 +143,10 @@ final class UdpListener implements BoundSocket, Watcher {
     }
   }
 
-  /** Sends a datagram of a client to its backend; if nothing listens there, to the next. */
+  /**
+   * Sends the received datagram to the backend of the client's flow. If the send fails because
+   * nothing listens there, the next backend is tried.
+   */
   private void pass(InetSocketAddress client) {
     List<Backend> tried = List.of();
     while (true) {
@@ -188,7 +197,7 @@ final class UdpListener implements BoundSocket, Watcher {
     }
   }
 
-  /** Ends a flow, if it has not ended yet. */
+  /** Closes a flow, unless it is already closed. */
   void end(UdpFlow flow) {
     if (flows.remove(flow.client(), flow)) {
       flow.close();

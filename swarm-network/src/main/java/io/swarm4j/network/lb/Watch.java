@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import org.jspecify.annotations.Nullable;
 
-/** What a loop watches one socket for. Confined to that loop. */
+/**
+ * The registration of one socket with an event loop, including the events that the loop waits for.
+ * An instance is confined to that loop.
+ */
 abstract class Watch implements IoHandle {
   static final int READ = SelectionKey.OP_READ;
   static final int WRITE = SelectionKey.OP_WRITE;
@@ -23,16 +26,19 @@ abstract class Watch implements IoHandle {
     this.watcher = watcher;
   }
 
-  /** How the loop's kind of selector calls that. */
+  /**
+   * Converts an interest set of {@link #READ}, {@link #WRITE} and the other constants to the
+   * operations of the loop's selector.
+   */
   abstract IoOps ops(int interest);
 
   /**
-   * Begins, on the loop's own thread.
+   * Registers the socket with the loop for the given events. Must be called on the loop's thread.
    *
-   * @throws IOException if the loop shuts down
+   * @throws IOException if the loop is shutting down
    */
   void begin(ProxyLoop loop, int ops) throws IOException {
-    // On the loop's own thread the registration is done when the call returns.
+    // On the loop's own thread, the registration is complete when the call returns.
     var registered = loop.register(this);
     if (!registered.isSuccess()) {
       throw new IOException("the loop shuts down", registered.cause());
@@ -45,7 +51,10 @@ abstract class Watch implements IoHandle {
     return registration != null;
   }
 
-  /** Ends, and closes the socket as soon as nothing of this turn can concern it any more. */
+  /**
+   * Cancels the registration, and closes the socket once no event of the current iteration can
+   * refer to it any more.
+   */
   abstract void end(ProxyLoop loop, Closeable socket);
 
   int interest() {
@@ -67,7 +76,7 @@ abstract class Watch implements IoHandle {
     }
   }
 
-  /** Ends; the socket stays as it is. */
+  /** Cancels the registration without closing the socket. */
   final void cancel() {
     if (registration != null) {
       registration.cancel();
@@ -78,7 +87,10 @@ abstract class Watch implements IoHandle {
     watcher.ready(ops);
   }
 
-  /** Called when the loop shuts down, and for a late event of a socket that was closed before. */
+  /**
+   * Notifies the watcher that the socket is no longer watched. Netty calls this method when the
+   * loop shuts down, and for a late event of a socket that is already closed.
+   */
   @Override
   public void close() {
     watcher.loopEnds();

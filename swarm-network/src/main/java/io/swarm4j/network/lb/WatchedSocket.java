@@ -4,10 +4,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** A socket that a loop can watch. */
+/** A socket that can be registered with an event loop. */
 interface WatchedSocket extends Closeable {
 
-  /** A watch that has not begun. */
+  /** Returns a new, unregistered watch that delivers this socket's events to {@code watcher}. */
   Watch watch(Watcher watcher);
 
   boolean isOpen();

@@ -1,15 +1,18 @@
 package io.swarm4j.network.lb;
 
-/** Whom a {@link Watch} tells, on the thread of its loop. Nothing may escape from its methods. */
+/**
+ * Receives the events of a {@link Watch} on the thread of its event loop. The methods must not
+ * throw.
+ */
 interface Watcher {
 
   /**
-   * The socket has become ready, or has failed.
+   * Handles a socket that has become ready or has failed.
    *
-   * @param ops for what, of those that were asked for: {@link Watch#READ} and the like
+   * @param ops the requested operations that are ready, such as {@link Watch#READ}
    */
   void ready(int ops);
 
-  /** The loop ends, and watches the socket no longer. */
+  /** Handles the shutdown of the event loop, which no longer watches the socket. */
   void loopEnds();
 }

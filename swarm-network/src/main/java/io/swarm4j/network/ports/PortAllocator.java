@@ -18,74 +18,90 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The published ports of a swarm: at most one service per protocol and ingress port.
+ * Allocates the published ports of a swarm. A port in ingress mode belongs to one service per
+ * protocol. Any number of services may publish a port in host mode, unless another service has it
+ * in ingress mode.
  *
- * <p>Ports that a service leaves open come from the dynamic range, one after the other; past its
- * end the lowest free one is next. A service keeps them over updates, by name, protocol and target.
- * In host mode, too, the number belongs to the service: on each node it leads to the tasks there.
- * Any number of services may publish a port in host mode, but none that another one has in ingress
- * mode.
+ * <p>A port that a spec publishes without a number gets the next number of the dynamic range. At
+ * the end of the range, the search restarts at the lowest free port. Allocating in sequence delays
+ * the reuse of a released port, at the cost of scattering the ports over the range.
  *
- * <p>Mutable and not thread-safe.
+ * <p>A service keeps its dynamic ports across updates if their name, protocol, target and mode stay
+ * the same. In host mode, too, the number belongs to the service, and leads on each node to the
+ * tasks on that node.
+ *
+ * <p>An instance holds the ports of each service, and is mutable and not thread-safe. The allocator
+ * uses it on the leader's control loop.
  */
 public final class PortAllocator {
-  /** First port of the dynamic range, as in Docker. */
+  /**
+   * The first port of the range from which published ports are assigned dynamically, as in Docker.
+   */
   public static final int DYNAMIC_FIRST = 30_000;
 
-  /** Last port of the dynamic range, as in Docker. */
+  /**
+   * The last port of the range from which published ports are assigned dynamically, as in Docker.
+   */
   public static final int DYNAMIC_LAST = 32_767;
 
   private final Map<Protocol, Space> spaces = new EnumMap<>(Protocol.class);
   private final Map<ServiceId, List<PortSpec>> held = new HashMap<>();
 
-  /** No port published. */
+  /** Creates an empty allocator that assigns dynamic ports from the start of the dynamic range. */
   public PortAllocator() {
     this(DYNAMIC_FIRST);
   }
 
-  /** No port published; dynamic ones are chosen from {@code first} on. */
+  /** Creates an empty allocator that starts assigning dynamic ports at {@code first}. */
   public PortAllocator(int first) {
     for (Protocol protocol : Protocol.values()) {
       spaces.put(protocol, new Space(first));
     }
   }
 
-  /** Outcome of {@link #assign}. */
+  /** The result of {@link #assign}. */
   public sealed interface Assignment {
 
-    /** All ports, dynamic ones filled in. */
+    /** All requested ports were assigned. The list includes the numbers of the dynamic ports. */
     record Granted(List<PortSpec> ports) implements Assignment {}
 
     /**
-     * Another holder has one of them; the service keeps what it had.
+     * Another service already has one of the requested ports. The requesting service keeps its
+     * previous ports.
      *
-     * @param port the port that can not be had
-     * @param holder who has it
-     * @param mode how that one publishes it
+     * @param port the port that is not available
+     * @param holder the service that has the port
+     * @param mode the mode in which that service publishes the port
      */
     record Refused(PortSpec port, ServiceId holder, PublishMode mode) implements Assignment {}
 
-    /** No port of the dynamic range is left; the service keeps what it had. */
+    /** No port of the dynamic range is free. The requesting service keeps its previous ports. */
     record UsedUp(PortSpec port) implements Assignment {}
   }
 
   /**
-   * How much of the dynamic range of a protocol is used.
+   * The utilization of the dynamic port range for one protocol.
    *
-   * @param total ports of the dynamic range
-   * @param held those that are published, by whichever way
+   * @param total the number of ports in the dynamic range
+   * @param held the number of these ports that are published, whether they were assigned
+   *     dynamically or requested by number
    */
   public record Usage(int total, int held) {}
 
-  /** Gives a service the ports that it wants in place of those that it had, or none of them. */
+  /**
+   * Replaces a service's ports with the requested ports. If any requested port is not available,
+   * the service keeps its previous ports.
+   */
   public Assignment assign(ServiceId service, List<PortSpec> wanted) {
     return assign(service, wanted, Set.of());
   }
 
   /**
-   * As {@link #assign(ServiceId, List)}, for when several services wait for their turn.
+   * Replaces a service's ports like {@link #assign(ServiceId, List)}, but avoids the ports that
+   * other services are about to request.
    *
-   * @param spoken ports that others are about to ask for by number, which are not given out unasked
+   * @param spoken the ports that other services will request by number, which are not assigned
+   *     dynamically
    */
   public Assignment assign(ServiceId service, List<PortSpec> wanted, Set<PortKey> spoken) {
     for (PortSpec port : wanted) {
@@ -119,9 +135,10 @@ public final class PortAllocator {
   }
 
   /**
-   * Takes note of ports that a service was given in a previous incarnation of this object.
+   * Records the ports that a service already has. This is used to rebuild an allocator from stored
+   * services.
    *
-   * @return those that another holder has, and that it therefore does not get
+   * @return the ports that were not recorded because another service has them
    */
   public List<PortSpec> restore(ServiceId service, List<PortSpec> ports) {
     List<PortSpec> refused = new ArrayList<>();
@@ -138,10 +155,10 @@ public final class PortAllocator {
   }
 
   /**
-   * Takes back those ports of a service that it does not want any more, though it can not have all
-   * that it wants; others may wait for them, as when two services swap their ports.
+   * Releases the ports that a service no longer requests, for use after {@link #assign} has failed.
+   * Other services may be waiting for these ports, for example when two services swap their ports.
    *
-   * @return whether there were any
+   * @return whether any port was released
    */
   public boolean shed(ServiceId service, List<PortSpec> wanted) {
     List<PortSpec> former = held.getOrDefault(service, List.of());
@@ -159,29 +176,31 @@ public final class PortAllocator {
         : PortKey.of(wish).equals(PortKey.of(port));
   }
 
-  /** Takes back all ports of a service; whether it had any. */
+  /** Releases all ports of a service, and returns whether it had any. */
   public boolean release(ServiceId service) {
     boolean had = !held.getOrDefault(service, List.of()).isEmpty();
     replace(service, List.of());
     return had;
   }
 
-  /** Who publishes a port in ingress mode. */
+  /** Returns the service that publishes a port in ingress mode, if there is one. */
   public Optional<ServiceId> holder(Protocol protocol, int port) {
     return Optional.ofNullable(space(protocol).ingress.get(port));
   }
 
-  /** All ports published in ingress mode, in ascending order. */
+  /**
+   * Returns all ports that are published in ingress mode with their services, in ascending order.
+   */
   public SortedMap<Integer, ServiceId> holders(Protocol protocol) {
     return new TreeMap<>(space(protocol).ingress);
   }
 
-  /** What a service has, in the order in which it asked. */
+  /** Returns the ports of a service in the order in which it requested them. */
   public List<PortSpec> portsOf(ServiceId service) {
     return held.getOrDefault(service, List.of());
   }
 
-  /** How much of the dynamic range is used. */
+  /** Returns the utilization of the dynamic port range for a protocol. */
   public Usage usage(Protocol protocol) {
     return new Usage(DYNAMIC_LAST - DYNAMIC_FIRST + 1, space(protocol).dynamicHeld());
   }
@@ -212,7 +231,9 @@ public final class PortAllocator {
   }
 
   /**
-   * The number that the service had for this port, 0 if it had none or asks for it by number now.
+   * Returns the number that the service previously had for this port, and removes that entry from
+   * {@code former}. Returns 0 if there was none, or the service now requests that number
+   * explicitly.
    */
   private static int keep(List<PortSpec> former, PortSpec port, List<PortSpec> wanted) {
     for (PortSpec old : former) {
@@ -222,7 +243,7 @@ public final class PortAllocator {
               && old.target() == port.target()
               && old.name().equals(port.name());
       if (same && wanted.stream().noneMatch(other -> PortKey.of(other).equals(PortKey.of(old)))) {
-        former.remove(old); // a second port of that kind must not get the same number
+        former.remove(old); // A second port with the same settings must not get the same number.
         return old.published();
       }
     }
@@ -244,7 +265,7 @@ public final class PortAllocator {
     return port >= DYNAMIC_FIRST && port <= DYNAMIC_LAST;
   }
 
-  /** The ports of one protocol. */
+  /** The published ports of one protocol. */
   private static final class Space {
     final Map<Integer, ServiceId> ingress = new HashMap<>();
     final Map<Integer, List<ServiceId>> onHosts = new HashMap<>();
@@ -291,7 +312,7 @@ public final class PortAllocator {
       return null;
     }
 
-    /** The next free port; 0 if there is none. */
+    /** Returns the next free port of the dynamic range, or 0 if there is none. */
     int nextDynamic(Protocol protocol, Set<PortKey> taken) {
       int found = firstFree(cursor, protocol, taken);
       if (found > DYNAMIC_LAST) {

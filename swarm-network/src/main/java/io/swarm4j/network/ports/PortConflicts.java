@@ -21,38 +21,42 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells, when a service is created or updated, which of its published ports another service has.
+ * Checks whether the published ports in a service spec conflict with other services, when the
+ * service is created or updated.
  *
- * <p>A port in ingress mode is taken for the whole swarm; two services that publish it in host mode
- * do not disturb each other, unless they meet on a node, which is the scheduler's business. A
- * service in a roll-out keeps the ports that it may go back to. What belongs to a removed service
- * does not count: its ports become free by themselves, and the newcomer's tasks wait for that.
+ * <p>A port in ingress mode is taken in the whole swarm. Two services may publish the same port in
+ * host mode, and the scheduler keeps them on different nodes. During a rolling update, a service
+ * also keeps the ports of the spec to which it may roll back. The ports of a removed service do not
+ * conflict, because they are released automatically and the new service's tasks wait for that.
  */
 public final class PortConflicts {
   private PortConflicts() {}
 
   /**
-   * A port that another service has.
+   * A requested port that another service already has.
    *
-   * @param index place of the port in the spec
-   * @param port the port
-   * @param holder who has it
-   * @param mode how that one publishes it
-   * @param scope the scope that asks for the port
+   * @param index the position of the port in the spec's list of ports
+   * @param port the requested port
+   * @param holder the service that has the port
+   * @param mode the mode in which that service publishes the port
+   * @param scope the scope of the requesting service
    */
   public record Conflict(int index, PortSpec port, Service holder, PublishMode mode, String scope) {
 
-    /** For the default scope. */
+    /** Creates a conflict for a requesting service in the default scope. */
     public Conflict(int index, PortSpec port, Service holder, PublishMode mode) {
       this(index, port, holder, mode, Scope.DEFAULT);
     }
 
-    /** The refusal in Docker's words. */
+    /**
+     * Returns the error message for this conflict. It has Docker's wording, unless that would
+     * reveal a service of another scope.
+     */
     public String message() {
       return text(port.published(), scope, holder, mode);
     }
 
-    /** The same as a fault of the service's spec. */
+    /** Returns this conflict as a fault of the requesting service's spec. */
     public Fault fault() {
       return new Fault(
           Fault.Code.IN_USE,
@@ -62,7 +66,10 @@ public final class PortConflicts {
     }
   }
 
-  /** What a scope is told of a port that is taken: a tenant learns no name of another scope. */
+  /**
+   * Returns the message that tells a client in the given scope that a port is taken. A client in a
+   * named scope never learns the name of a service in another scope.
+   */
   public static String text(int port, String scope, @Nullable Service holder, PublishMode mode) {
     if (holder == null || !(scope.isEmpty() || scope.equals(holder.scope()))) {
       return "port '" + port + "' is not available; leave the port out to get a free one";
@@ -70,7 +77,7 @@ public final class PortConflicts {
     return text(port, scope.isEmpty() ? holder.qualifiedName() : holder.name(), holder.id(), mode);
   }
 
-  /** Docker's words for a port that is taken. */
+  /** Returns Docker's error message for a port that another service already has. */
   public static String text(int port, String holder, ServiceId id, PublishMode mode) {
     return "port '"
         + port
@@ -83,18 +90,20 @@ public final class PortConflicts {
   }
 
   /**
-   * The faults of a spec with regard to other services' ports.
+   * Returns a fault for each published port of the spec that conflicts with another service.
    *
-   * @param self the service that is updated; null for a new one
+   * @param self the service that is being updated; null for a new service
    */
   public static List<Fault> check(State state, ServiceSpec spec, @Nullable ServiceId self) {
     return check(state, spec, self, other -> null);
   }
 
   /**
-   * The same where other services change in the same step, as when two of them swap their ports.
+   * Returns a fault for each conflicting published port, taking into account other services that
+   * change in the same step, such as two services that swap their ports.
    *
-   * @param changed the spec that another service is about to get; null if it stays as it is
+   * @param changed returns the spec that another service is about to get, or null if that service
+   *     does not change
    */
   public static List<Fault> check(
       State state,
@@ -105,9 +114,9 @@ public final class PortConflicts {
   }
 
   /**
-   * Refuses a spec that wants another service's port.
+   * Checks that no published port of the spec conflicts with another service.
    *
-   * @throws ConflictException in Docker's words
+   * @throws ConflictException if a port conflicts; the message describes the first conflict
    */
   public static void orThrow(State state, ServiceSpec spec, @Nullable ServiceId self) {
     List<Conflict> conflicts = find(state, spec, self);
@@ -116,7 +125,10 @@ public final class PortConflicts {
     }
   }
 
-  /** All conflicts, in the order of the spec's ports; at most one per port. */
+  /**
+   * Returns the conflicts of the spec's published ports in the order of the ports, with at most one
+   * conflict per port.
+   */
   public static List<Conflict> find(State state, ServiceSpec spec, @Nullable ServiceId self) {
     return find(state, spec, self, other -> null);
   }
@@ -171,7 +183,10 @@ public final class PortConflicts {
     return all;
   }
 
-  /** Of two ports with the same number. */
+  /**
+   * Returns whether two ports with the same number conflict. They do if they have the same protocol
+   * and at least one is in ingress mode.
+   */
   private static boolean conflict(PortSpec wanted, PortSpec taken) {
     return wanted.protocol() == taken.protocol()
         && (wanted.publishMode() == PublishMode.INGRESS

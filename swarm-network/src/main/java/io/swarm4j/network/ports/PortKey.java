@@ -4,10 +4,10 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.Protocol;
 import org.jspecify.annotations.Nullable;
 
-/** A published port as a client knows it: protocol and number. */
+/** The protocol and number that identify a port. */
 public record PortKey(Protocol protocol, int port) implements Comparable<PortKey> {
 
-  /** Where a port is published. */
+  /** Returns the key for the protocol and the published number of a port. */
   public static PortKey of(PortSpec port) {
     return new PortKey(port.protocol(), port.published());
   }

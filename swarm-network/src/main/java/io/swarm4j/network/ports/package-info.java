@@ -1,4 +1,8 @@
-/** Published ports: who holds which, and who may have it. */
+/**
+ * The allocation of published ports to services, and the detection of port conflicts.
+ *
+ * <p>Start reading at {@link io.swarm4j.network.ports.PortAllocator}.
+ */
 @Internal
 @NullMarked
 package io.swarm4j.network.ports;
