@@ -5,6 +5,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
@@ -195,10 +196,12 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   private void takeRequests(StoreTransaction tx, List<Outcome> taken) {
+    State atStart = null;
     for (Request<?> request = requests.poll(); request != null; request = requests.poll()) {
       StoreTransaction.Savepoint before = tx.savepoint();
+      atStart = atStart == null ? before.state() : atStart;
       request.run(tx, before);
-      if (!taken.isEmpty() && overwrites(tx, before)) {
+      if (!taken.isEmpty() && (overwrites(tx, before) || recreates(tx, before, atStart))) {
         tx.rollback(before);
         requests.addFirst(request);
         return;
@@ -221,6 +224,22 @@ public final class ControlLoop implements AutoCloseable {
   private static boolean overwrites(StoreTransaction tx, StoreTransaction.Savepoint before) {
     for (Change change : tx.journal().subList(before.journalSize(), tx.size())) {
       if (isOfTurn(change.before(), tx) && isOfTurn(before.state().object(change.id()), tx)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether a request has created an object that an earlier request of this turn deleted. A
+   * commit has one change for each object, so watchers would never see the deletion.
+   */
+  private static boolean recreates(
+      StoreTransaction tx, StoreTransaction.Savepoint before, State atStart) {
+    for (Change change : tx.journal().subList(before.journalSize(), tx.size())) {
+      if (change.before() == null
+          && atStart.object(change.id()) != null
+          && before.state().object(change.id()) == null) {
         return true;
       }
     }
