@@ -27,12 +27,14 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Authored;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.MemoryLog;
 import io.swarm4j.store.State;
+import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
@@ -45,9 +47,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * A leader and a follower that lags as far behind as possible. The follower receives log entries
@@ -55,10 +59,13 @@ import java.util.stream.Collectors;
  * swarm has no agents.
  */
 public final class LaggingFollower implements AutoCloseable {
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
   public final Swarm leader;
   public final Swarm follower;
 
   private final Time time;
+  private final List<Admission> hooks;
   private final SimulatedEngine engine = new SimulatedEngine();
   private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<String> authors = new CopyOnWriteArrayList<>();
@@ -69,14 +76,31 @@ public final class LaggingFollower implements AutoCloseable {
   private final Runtime runtime = new WithoutVolumes();
   private Log.Replica copy;
 
-  @SuppressWarnings("deprecation") // Swarm.on is intended for Swarm4J's own use.
+  /**
+   * Whether the leader receives the follower's writes. Writes that it does not receive are retried.
+   */
+  private volatile boolean reachable = true;
+
+  /** Whether the follower receives the leader's answers and entries. */
+  private volatile boolean answering = true;
+
+  private final AtomicInteger sends = new AtomicInteger();
+
   public LaggingFollower(Time time) {
+    this(time, List.of());
+  }
+
+  /** Gives both managers the same admission hooks. */
+  @SuppressWarnings("deprecation") // Swarm.on is intended for Swarm4J's own use.
+  public LaggingFollower(Time time, List<Admission> hooks) {
     this.time = time;
+    this.hooks = hooks;
     leading = manager("leader", new LeaderLog());
     following = manager("follower", new FollowerLog());
     leaderHost = host(leading);
     leader = Swarm.on(leaderHost);
-    follower = Swarm.on(host(following));
+    Host followerHost = host(following);
+    follower = Swarm.on(followerHost);
     CompletableFuture<Void> leads = new CompletableFuture<>();
     leading.onLeading(() -> leads.complete(null));
     following.manager().open();
@@ -89,6 +113,8 @@ public final class LaggingFollower implements AutoCloseable {
         });
     addNode("m1", NodeRole.MANAGER);
     addNode("w1", NodeRole.WORKER);
+    // A follower's first request passes the read barrier, so no test could make it lag.
+    leaderHost.join(followerHost.submit(tx -> true));
   }
 
   private ManagerAssembly manager(String name, Log log) {
@@ -117,7 +143,7 @@ public final class LaggingFollower implements AutoCloseable {
     Loop loop = time.newLoop("watches");
     Host host =
         new Host(
-            SwarmOptions.named("lagging", time).build(),
+            SwarmOptions.named("lagging", time).admission(hooks).build(),
             loop,
             backend,
             backend,
@@ -127,14 +153,99 @@ public final class LaggingFollower implements AutoCloseable {
   }
 
   private CompletableFuture<LeaderLink.Outcome> send(LeaderLink.Write write, Duration limit) {
-    return leading
-        .accept(write)
-        .thenCompose(outcome -> deliver().thenApply(done -> outcome))
-        .toCompletableFuture();
+    CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
+    send(write, limit, answer);
+    return answer;
+  }
+
+  private void send(
+      LeaderLink.Write write, Duration left, CompletableFuture<LeaderLink.Outcome> answer) {
+    if (answer.isDone() || left.isNegative()) {
+      answer.completeExceptionally(new UnavailableException("the leader does not answer"));
+      return;
+    }
+    boolean answered = reachable && answering;
+    if (reachable) {
+      sends.incrementAndGet();
+      CompletionStage<LeaderLink.Outcome> outcome =
+          leaderHost
+              .chain()
+              .forwarded(write, leading.request(write), leading.manager().control()::submit);
+      if (answered) {
+        outcome
+            .thenCompose(given -> deliver().thenApply(done -> given))
+            .whenComplete(
+                (given, failure) -> {
+                  if (failure == null) {
+                    answer.complete(given);
+                  } else {
+                    answer.completeExceptionally(failure);
+                  }
+                });
+      }
+    }
+    if (!answered) {
+      following.manager().loop().schedule(RETRY, () -> send(write, left.minus(RETRY), answer));
+    }
   }
 
   private CompletionStage<Void> barrier(ManagerAssembly asker) {
-    return asker.equals(leading) ? CompletableFuture.completedFuture(null) : deliver();
+    if (asker.equals(leading)) {
+      return CompletableFuture.completedFuture(null);
+    } else if (reachable && answering) {
+      return deliver();
+    }
+    CompletableFuture<Void> failed = new CompletableFuture<>();
+    following
+        .manager()
+        .loop()
+        .schedule(
+            RETRY,
+            () ->
+                failed.completeExceptionally(
+                    new UnavailableException("the leader does not answer")));
+    return failed;
+  }
+
+  /** Drops the follower's requests until {@link #heal}. */
+  public void loseRequests() {
+    reachable = false;
+  }
+
+  /** Drops the leader's answers until {@link #heal}. */
+  public void loseAnswers() {
+    answering = false;
+  }
+
+  public void heal() {
+    reachable = true;
+    answering = true;
+  }
+
+  /** Returns how often the leader has received a write of the follower. */
+  public int sends() {
+    return sends.get();
+  }
+
+  /** Gives the follower the leader's state without the entries that led to it. */
+  public void installSnapshot() {
+    synchronized (backlog) {
+      backlog.clear();
+    }
+    copy.restore(leading.manager().store().view());
+  }
+
+  /**
+   * Makes the leader forget what it keeps only in memory about forwarded writes, as a restart does.
+   */
+  public void forgetRecentWrites() {
+    leaderHost.join(
+        leaderHost.submit(
+            tx -> {
+              // The leader remembers fewer request numbers than this.
+              LongStream.range(0, 10_000).forEach(((StoreTransaction) tx)::carries);
+              return tx.put(tx.cluster());
+            }));
   }
 
   private CompletionStage<Void> deliver() {

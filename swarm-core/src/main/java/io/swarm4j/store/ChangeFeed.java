@@ -347,7 +347,14 @@ public final class ChangeFeed implements AutoCloseable {
     private void call(Runnable action) {
       try {
         action.run();
-      } catch (RuntimeException fault) {
+      } catch (AssertionError failedTest) {
+        // On virtual time the error has to reach the test. The watch continues in a new task.
+        synchronized (lock) {
+          scheduled = false;
+        }
+        wake();
+        throw failedTest;
+      } catch (Throwable fault) {
         LOG.error("a watcher failed; it continues with the next change", fault);
       }
     }

@@ -71,7 +71,7 @@ final class ConditionWait {
       if (holds || last) {
         result.complete(holds);
       }
-    } catch (RuntimeException | Error failure) {
+    } catch (Throwable failure) {
       // Earlier exceptions are ignored, because the condition may read an object that does not
       // exist yet.
       if (last) {

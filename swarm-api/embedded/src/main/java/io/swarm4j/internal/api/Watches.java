@@ -6,6 +6,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UsageAccount;
 import io.swarm4j.store.Change;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Watches {
   private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+  private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(2);
 
   private final StateAccess state;
   private final Loop loop;
@@ -116,6 +118,7 @@ public final class Watches {
    * missed events are skipped and a warning is logged.
    */
   public AutoCloseable watch(BiConsumer<SwarmEvent, View> listener) {
+    var unused = catchUp();
     return EndlessWatch.begin(
         state,
         callbacks,
@@ -145,12 +148,51 @@ public final class Watches {
    * Calls a listener and logs any exception, so that the listener still receives the remaining
    * events of the commit.
    */
-  private static void deliver(SwarmEvent event, View after, BiConsumer<SwarmEvent, View> listener) {
+  private void deliver(SwarmEvent event, View after, BiConsumer<SwarmEvent, View> listener) {
     try {
       listener.accept(event, after);
-    } catch (RuntimeException fault) {
+    } catch (Throwable fault) {
       LOG.error("a watcher failed; it continues with the next event", fault);
+      passToTest(fault);
     }
+  }
+
+  /**
+   * Rethrows a listener's failed assertion on the loop, if a test runs the loop on virtual time.
+   */
+  public void passToTest(Throwable failure) {
+    if (waiting.time() instanceof VirtualTime && failure instanceof AssertionError assertion) {
+      loop.execute(
+          () -> {
+            throw assertion;
+          });
+    }
+  }
+
+  /**
+   * Starts a read barrier for a new watch, and waits for it briefly if a leader is known.
+   *
+   * <p>A caller that waits gets a watch which reports each of the caller's later writes separately.
+   * Applications also start watches before their member has a quorum, so this method never fails
+   * and never waits long.
+   *
+   * @return completes once this manager has every change that was confirmed before the call
+   */
+  public CompletableFuture<?> catchUp() {
+    CompletableFuture<?> barrier = state.caughtUp().toCompletableFuture();
+    boolean mayBlock = !(waiting.time() instanceof VirtualTime) && !UpdateCall.isRunning();
+    if (!barrier.isDone() && mayBlock && state.isLed()) {
+      try {
+        waiting.join(barrier, CATCH_UP_WAIT);
+      } catch (SwarmException notYet) {
+        LOG.debug("a watch begins before this manager has caught up with the leader", notYet);
+      }
+    }
+    return barrier;
+  }
+
+  public boolean isClosed() {
+    return closed.get();
   }
 
   /** Registers a future to be failed if the swarm is closed before the future completes. */

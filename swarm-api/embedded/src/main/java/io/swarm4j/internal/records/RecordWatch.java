@@ -1,53 +1,98 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.api.Watches;
+import io.swarm4j.model.Meta;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports all existing records of one kind to a listener, and then reports their changes. If the
- * watch misses commits, it reports the differences from the current state. The listener is called
- * sequentially, but not always on the same thread.
+ * Reports the records of a kind, and then each change to them.
+ *
+ * <p>The watch reads the state only after a read barrier, so it never reports a record whose
+ * removal was confirmed earlier. After a gap in the change feed it passes the barrier again, and
+ * reports the difference to what it has reported. Its steps run one after another, on any thread.
  */
 final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordWatch.class);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private final RecordsApi<T> records;
+  private final Watches watches;
   private final BiConsumer<String, Optional<T>> listener;
-  private final Map<String, Long> reported = new HashMap<>();
+  private final Map<String, Meta> reported = new HashMap<>();
   private AutoCloseable following = () -> {};
   private volatile boolean closed;
 
   private RecordWatch(RecordsApi<T> records, BiConsumer<String, Optional<T>> listener) {
     this.records = records;
+    this.watches = records.host().watches();
     this.listener = listener;
   }
 
   static <T> AutoCloseable begin(RecordsApi<T> records, BiConsumer<String, Optional<T>> listener) {
     RecordWatch<T> watch = new RecordWatch<>(records, listener);
-    records.host().watches().requireOpen();
-    View view = records.host().known();
-    records.host().watches().callbacks().execute(() -> watch.resume(view));
+    watch.watches.requireOpen();
+    watch.resumeAfter(watch.watches.catchUp());
     return watch;
   }
 
+  private void resumeAfter(CompletionStage<?> barrier) {
+    var unused =
+        barrier.whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                View view = records.host().known();
+                watches.callbacks().execute(() -> resume(view));
+              } else {
+                retryLater();
+              }
+            });
+  }
+
+  private void retryLater() {
+    if (!closed && !watches.isClosed()) {
+      watches.loop().schedule(RETRY_DELAY, this::catchUp);
+    }
+  }
+
+  private void catchUp() {
+    try {
+      resumeAfter(records.host().state().caughtUp());
+    } catch (UnavailableException noManager) {
+      retryLater();
+    }
+  }
+
   private void resume(View view) {
+    if (view.revision() == 0) {
+      retryLater(); // This member has lost its manager. That does not mean that the records are
+      // gone.
+      return;
+    }
     TreeSet<String> gone = new TreeSet<>(reported.keySet());
     for (StoredRecord record : records.stored(view)) {
       gone.remove(record.name());
-      if (reported.getOrDefault(record.name(), 0L) != record.meta().version()) {
+      Meta before = reported.get(record.name());
+      if (before != null && !before.createdAt().equals(record.meta().createdAt())) {
+        report(record.name(), null); // The record was removed and created again during the gap.
+      }
+      if (before == null || before.version() != record.meta().version()) {
         report(record.name(), record);
       }
     }
@@ -57,7 +102,7 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   private synchronized void follow(long after) {
     if (!closed) {
-      following = records.host().state().follow(after, records.host().watches().callbacks(), this);
+      following = records.host().state().follow(after, watches.callbacks(), this);
     }
   }
 
@@ -72,24 +117,18 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   @Override
   public void lost(long revision) {
-    View view = records.host().known();
-    if (view.revision() == 0) {
-      // This node currently has no manager. Its empty state does not mean that the records were
-      // deleted.
-      follow(0);
-    } else {
-      resume(view);
-    }
+    catchUp();
   }
 
   private void report(String name, @Nullable StoredRecord record) {
-    reported.compute(name, (key, before) -> record == null ? null : record.meta().version());
+    reported.compute(name, (key, before) -> record == null ? null : record.meta());
     try {
       if (!closed) {
         listener.accept(name, Optional.ofNullable(record).map(records::decode));
       }
-    } catch (RuntimeException failure) {
+    } catch (Throwable failure) {
       LOG.error("kind={} record={}: a watcher failed; it continues", records.kind(), name, failure);
+      watches.passToTest(failure);
     }
   }
 
