@@ -84,6 +84,7 @@ public final class LaggingFollower implements AutoCloseable {
   /** Whether the follower receives the leader's answers and entries. */
   private volatile boolean answering = true;
 
+  private volatile boolean holding;
   private final AtomicInteger sends = new AtomicInteger();
 
   public LaggingFollower(Time time) {
@@ -160,7 +161,10 @@ public final class LaggingFollower implements AutoCloseable {
 
   private void send(
       LeaderLink.Write write, Duration left, CompletableFuture<LeaderLink.Outcome> answer) {
-    if (answer.isDone() || left.isNegative()) {
+    if (holding && !answer.isDone()) {
+      following.manager().loop().schedule(RETRY, () -> send(write, left, answer));
+      return;
+    } else if (answer.isDone() || left.isNegative()) {
       answer.completeExceptionally(new UnavailableException("the leader does not answer"));
       return;
     }
@@ -217,7 +221,13 @@ public final class LaggingFollower implements AutoCloseable {
     answering = false;
   }
 
+  /** Keeps the follower's writes back until {@link #heal}, for longer than any caller waits. */
+  public void holdWrites() {
+    holding = true;
+  }
+
   public void heal() {
+    holding = false;
     reachable = true;
     answering = true;
   }

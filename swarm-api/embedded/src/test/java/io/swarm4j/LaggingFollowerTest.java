@@ -1,6 +1,7 @@
 package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
@@ -347,6 +348,34 @@ class LaggingFollowerTest {
 
       assertThat(managers.takeAuthors()).as(row.method()).isNotEmpty().containsOnly("ann");
       assertThat(stored()).as(row.method()).isNotEqualTo(undone);
+    }
+  }
+
+  @TestFactory
+  Stream<DynamicTest> anInterruptedCallIsNotSentAgain() {
+    return rows.stream()
+        .filter(row -> !row.method().equals("Jobs.call")) // this row does not wait
+        .map(row -> DynamicTest.dynamicTest(row.method(), () -> interrupt(row)));
+  }
+
+  /** Ends the call while its request cannot reach the leader, as an interrupt or a timeout does. */
+  private void interrupt(Row row) throws Exception {
+    time = new VirtualTime(1);
+    try (LaggingFollower fresh = new LaggingFollower(time)) {
+      managers = fresh;
+      leader = fresh.leader;
+      run(row.given());
+      run(() -> row.call().accept(leader));
+      run(row.undo());
+      managers.catchUp();
+      managers.holdWrites();
+
+      assertThatThrownBy(() -> row.call().accept(fresh.follower))
+          .hasMessageContaining("did not answer within");
+      managers.heal();
+      time.advance(Duration.ofMinutes(1));
+
+      assertThat(managers.sends()).isZero();
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,31 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
           }
         });
     return result;
+  }
+
+  /**
+   * Returns a stage with the same result that runs {@code abandon} if its user ends it first, for
+   * example by {@code cancel} or {@code orTimeout}.
+   */
+  static <T> CompletionStage<T> abandoning(CompletionStage<T> stage, Runnable abandon) {
+    if (stage.toCompletableFuture().isDone()) {
+      return stage;
+    }
+    if (stage instanceof Result<T> own && own.abandon == null) {
+      own.abandon = abandon;
+      return own;
+    }
+    Result<T> result = new Result<>(stage.toCompletableFuture());
+    result.abandon = abandon;
+    stage.whenComplete(result::end);
+    return result;
+  }
+
+  /** Abandons the call that a stage belongs to. Does nothing for other stages. */
+  static void abandon(CompletionStage<?> stage) {
+    if (stage instanceof Result<?> result) {
+      result.abandon();
+    }
   }
 
   private synchronized boolean accept(BlockingWork work, Runnable end) {
@@ -175,17 +201,51 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private static final class Result<T> extends CompletableFuture<T> {
     private final CompletableFuture<T> origin;
     private volatile boolean onlyAwaited;
+    private volatile boolean givenUp;
+    private volatile @Nullable Runnable abandon;
 
     private Result(CompletableFuture<T> origin) {
       this.origin = origin;
     }
 
     private void end(T value, @Nullable Throwable failure) {
-      if (failure == null) {
-        complete(value);
-      } else {
-        completeExceptionally(failure);
+      if (givenUp) {
+        return;
       }
+      if (failure == null) {
+        super.complete(value);
+      } else {
+        super.completeExceptionally(failure);
+      }
+    }
+
+    private void abandon() {
+      Runnable action = abandon;
+      if (action != null && !origin.isDone()) {
+        action.run();
+      }
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+      return endedByUser(() -> super.cancel(mayInterruptIfRunning));
+    }
+
+    @Override
+    public boolean complete(T value) {
+      return endedByUser(() -> super.complete(value));
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+      return endedByUser(() -> super.completeExceptionally(failure));
+    }
+
+    /** Abandons the call before any dependent stage runs, and keeps the user's outcome. */
+    private boolean endedByUser(BooleanSupplier outcome) {
+      givenUp = true;
+      abandon();
+      return outcome.getAsBoolean();
     }
   }
 }

@@ -226,11 +226,25 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Submits a request to the leader, for an API call that consists of a single request. Must be
-   * called on the user's thread, because it captures the caller's identity.
+   * Begins a call of the API on the user's thread. The call is {@linkplain RequestContext#abandon
+   * abandoned} when the user cancels or completes the returned stage, or when a {@link #join} of
+   * the stage is interrupted or times out.
+   *
+   * @param steps starts the call's requests with the given context, and returns the last stage
    */
+  public <T> CompletionStage<T> call(Function<RequestContext, CompletionStage<T>> steps) {
+    RequestContext context = context();
+    return abandoning(steps.apply(context), context::abandon);
+  }
+
+  /** Returns a stage with the same result that runs {@code abandon} when its user gives up. */
+  public <T> CompletionStage<T> abandoning(CompletionStage<T> result, Runnable abandon) {
+    return UpdateCall.isRunning() ? result : CallbackExecutor.abandoning(result, abandon);
+  }
+
+  /** Hands the only request of a call to the leader; only on the user's thread. */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return submit(context(), request);
+    return call(context -> submit(context, request));
   }
 
   /**
@@ -246,7 +260,12 @@ public final class Host implements AutoCloseable {
    * stage completes on the swarm's own threads, so dependent stages must not block.
    */
   public <T> CompletionStage<T> admit(RequestContext context, Function<Transaction, T> request) {
-    return chain.submit(context, request, admitted -> state.submit(context, admitted));
+    Function<Transaction, T> whileAwaited =
+        tx -> {
+          context.requireAwaited();
+          return request.apply(tx);
+        };
+    return chain.submit(context, whileAwaited, admitted -> state.submit(context, admitted));
   }
 
   /** Returns the admission chain, through which every user request passes. */

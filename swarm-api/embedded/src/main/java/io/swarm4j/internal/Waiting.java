@@ -40,6 +40,7 @@ public record Waiting(Time time) {
     if (time instanceof VirtualTime virtual) {
       virtual.runUntil(future::isDone, limit);
       if (!future.isDone()) {
+        CallbackExecutor.abandon(stage);
         throw late(limit, null);
       }
     }
@@ -48,8 +49,10 @@ public record Waiting(Time time) {
     } catch (ExecutionException failed) {
       throw unwrap(failed);
     } catch (TimeoutException late) {
+      CallbackExecutor.abandon(stage);
       throw late(limit, late);
     } catch (InterruptedException interrupted) {
+      CallbackExecutor.abandon(stage);
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while waiting for the swarm", interrupted);
     }

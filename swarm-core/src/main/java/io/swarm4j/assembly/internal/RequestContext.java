@@ -1,23 +1,26 @@
 package io.swarm4j.assembly.internal;
 
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The caller and the deadline of one API call. The context is captured on the caller's thread and
- * is immutable. All layers that retry the call's requests share it, so nested retries do not extend
- * the timeout.
+ * The caller and the deadline of one call of the API. It is captured on the caller's thread, and
+ * every layer that retries the call's requests shares it.
  *
- * @param actor the caller on whose behalf the call runs, or an empty string for the embedding
- *     application
+ * @param actor on whose behalf; empty for the program itself
+ * @param abandoned completes when the caller stops waiting; all contexts of one call share it
  */
-public record RequestContext(String actor, Time time, MonotonicTime deadline) {
+public record RequestContext(
+    String actor, Time time, MonotonicTime deadline, CompletableFuture<@Nullable Void> abandoned) {
   /** The time for which an API call is retried. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -31,7 +34,8 @@ public record RequestContext(String actor, Time time, MonotonicTime deadline) {
 
   /** Creates the context of a call that starts now, with the actor of the current thread. */
   public static RequestContext capture(Time time) {
-    return new RequestContext(Actor.current(), time, MonotonicTime.now(time).plus(TIMEOUT));
+    return new RequestContext(
+        Actor.current(), time, MonotonicTime.now(time).plus(TIMEOUT), new CompletableFuture<>());
   }
 
   /**
@@ -39,12 +43,46 @@ public record RequestContext(String actor, Time time, MonotonicTime deadline) {
    * wait with a separate timeout.
    */
   public RequestContext renewed() {
-    return new RequestContext(actor, time, MonotonicTime.now(time).plus(TIMEOUT));
+    return new RequestContext(actor, time, MonotonicTime.now(time).plus(TIMEOUT), abandoned);
   }
 
   /** Returns a context with the same deadline and a different caller. */
   public RequestContext as(String other) {
-    return new RequestContext(other, time, deadline);
+    return new RequestContext(other, time, deadline, abandoned);
+  }
+
+  /**
+   * Ends the call because its caller was interrupted, has timed out or has cancelled it. No layer
+   * runs or sends a request of the call afterwards. A request that has already left this process
+   * can still take effect.
+   */
+  public void abandon() {
+    abandoned.complete(null);
+  }
+
+  public boolean isAbandoned() {
+    return abandoned.isDone();
+  }
+
+  /**
+   * Refuses to continue a call that its caller has abandoned.
+   *
+   * @throws UnavailableException if the call was abandoned
+   */
+  public void requireAwaited() {
+    if (isAbandoned()) {
+      throw abandonment();
+    }
+  }
+
+  /** Fails {@code step} when the call is abandoned. */
+  void failWhenAbandoned(CompletableFuture<?> step) {
+    var unused = abandoned.thenRun(() -> step.completeExceptionally(abandonment()));
+  }
+
+  private static UnavailableException abandonment() {
+    return new UnavailableException(
+        "the call was interrupted, has timed out or was cancelled, so it is not sent again");
   }
 
   public boolean isExpired() {

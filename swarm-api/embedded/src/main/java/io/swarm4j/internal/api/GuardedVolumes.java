@@ -29,15 +29,16 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
-    RequestContext context = host.context();
-    // Checking for users needs only a read, which also works on a worker node. The volume's data is
-    // not part of the swarm's state.
-    return host.forUsers(
-        host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name)));
+
+    // A read, which a worker can do as well: what is removed is no part of the state.
+    return host.call(
+        context ->
+            host.forUsers(
+                host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name))));
   }
 
   private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {
-    // Only the default scope matters, because tenants' volumes have different names on the node.
+    context.requireAwaited();
     View view = host.confined().known();
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();

@@ -67,9 +67,9 @@ final class JobCall {
     STARTED
   }
 
-  private JobCall(Host host, String job, Map<String, String> parameters) {
+  private JobCall(Host host, RequestContext context, String job, Map<String, String> parameters) {
     this.host = host;
-    this.context = host.context();
+    this.context = context;
     this.loop = host.watches().loop();
     this.job = job;
     this.parameters = Map.copyOf(parameters);
@@ -77,8 +77,12 @@ final class JobCall {
   }
 
   static CompletionStage<String> begin(
-      Host host, String job, Map<String, String> parameters, Duration timeout) {
-    JobCall call = new JobCall(host, job, parameters);
+      Host host,
+      RequestContext context,
+      String job,
+      Map<String, String> parameters,
+      Duration timeout) {
+    JobCall call = new JobCall(host, context, job, parameters);
     int bytes = call.parameters.values().stream().mapToInt(text -> Payload.of(text).size()).sum();
     Check.of("Jobs")
         .duration(timeout, "timeout")
@@ -108,7 +112,7 @@ final class JobCall {
   }
 
   private void request() {
-    if (result.isDone() || step != Step.WAITING) {
+    if (result.isDone() || context.isAbandoned() || step != Step.WAITING) {
       return;
     }
     step = Step.REQUESTING;
@@ -273,7 +277,7 @@ final class JobCall {
             new UnavailableException(
                 "no result of job " + job + " within " + timeout + ": " + why));
     if (first && service != null) {
-      var unused = submit(this::cancel);
+      var unused = host.admit(host.context().as(context.actor()), this::cancel);
     }
   }
 

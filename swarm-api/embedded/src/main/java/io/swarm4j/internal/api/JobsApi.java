@@ -82,7 +82,8 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public CompletionStage<String> callAsync(
       String job, Map<String, String> parameters, Duration timeout) {
-    return host.forUsers(JobCall.begin(host, job, parameters, timeout));
+    return host.call(
+        context -> host.forUsers(JobCall.begin(host, context, job, parameters, timeout)));
   }
 
   @Override

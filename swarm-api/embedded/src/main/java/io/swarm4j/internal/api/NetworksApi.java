@@ -1,7 +1,6 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.Networks;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
@@ -84,12 +83,14 @@ public record NetworksApi(Host host) implements Networks {
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String network) {
     ControllerCall.refuseWrite();
-    RequestContext context = host.context();
+
     NetworkId id = get(network).id();
-    return host.watches()
-        .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
-        .thenCompose(inTime -> host.submit(context.renewed(), tx -> remove(tx, network)))
-        .thenAccept(removed -> {});
+    return host.call(
+        context ->
+            host.watches()
+                .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
+                .thenCompose(inTime -> host.submit(context.renewed(), tx -> remove(tx, network)))
+                .thenAccept(removed -> {}));
   }
 
   private static Network remove(Transaction tx, String network) {

@@ -7,6 +7,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.Nodes;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.LabelWarnings;
@@ -213,7 +214,13 @@ public record NodesApi(Host host) implements Nodes {
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String node, boolean force) {
+    return host.call(context -> remove(context, node, force));
+  }
+
+  private CompletionStage<@Nullable Void> remove(
+      RequestContext context, String node, boolean force) {
     return host.submit(
+            context,
             tx -> {
               Node present = Lookup.node(tx, node);
               if (present.role() == Node.NodeRole.MANAGER) {

@@ -55,8 +55,7 @@ public final class OptimisticUpdates {
   }
 
   <S, T> CompletionStage<T> run(Update<S, T> update) {
-    RequestContext context = host.context();
-    return host.forUsers(UpdateCall.send(() -> inOrder(context, update)));
+    return host.call(context -> host.forUsers(UpdateCall.send(() -> inOrder(context, update))));
   }
 
   private <S, T> CompletionStage<T> inOrder(RequestContext context, Update<S, T> update) {

@@ -38,8 +38,11 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   @Override
   public CompletionStage<Swarm> createAsync(String name, ScopeQuota quota) {
     Objects.requireNonNull(quota, "quota");
-    CompletionStage<Scope> created = host.submit(tx -> create(tx, name, quota, host.ids().scope()));
-    return host.forUsers(created.thenApply(scope -> facade.apply(host.in(scope))));
+    return host.call(
+        context ->
+            host.forUsers(
+                host.submit(context, tx -> create(tx, name, quota, host.ids().scope()))
+                    .thenApply(scope -> facade.apply(host.in(scope)))));
   }
 
   private static Scope create(Transaction tx, String name, ScopeQuota quota, ScopeId id) {

@@ -76,17 +76,18 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> createAsync(ServiceSpec spec) {
-    RequestContext context = host.context();
-    return ImagePins.ask(
-        registry,
-        List.of(spec),
-        pins ->
-            host.submit(
-                context,
-                tx -> {
-                  ReferenceWarnings.log(tx, spec);
-                  return created(tx, pins.pin(spec, null), host.ids().service());
-                }));
+    return host.call(
+        context ->
+            ImagePins.ask(
+                registry,
+                List.of(spec),
+                pins ->
+                    host.submit(
+                        context,
+                        tx -> {
+                          ReferenceWarnings.log(tx, spec);
+                          return created(tx, pins.pin(spec, null), host.ids().service());
+                        })));
   }
 
   @Override
@@ -97,11 +98,14 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public CompletionStage<Service> applyAsync(ServiceSpec spec) {
     ControllerCall.refuseWrite();
-    RequestContext context = host.context();
-    return ImagePins.ask(
-        registry,
-        List.of(spec),
-        pins -> host.submit(context, tx -> applied(tx, spec, pins, host.ids()::service, false)));
+    return host.call(
+        context ->
+            ImagePins.ask(
+                registry,
+                List.of(spec),
+                pins ->
+                    host.submit(
+                        context, tx -> applied(tx, spec, pins, host.ids()::service, false))));
   }
 
   public Service applied(
@@ -221,21 +225,22 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> updateAsync(String service, long version, ServiceSpec spec) {
-    RequestContext context = host.context();
-    return ImagePins.ask(
-        registry,
-        List.of(spec),
-        pins ->
-            host.submit(
-                context,
-                tx -> {
-                  Service present = Lookup.service(tx, service);
-                  requireVersion(present, version);
-                  Service after = changed(tx, present, pinned(spec, present, pins));
-                  return verbatim && after == present && !present.repeated()
-                      ? tx.put(present.withRepeated(true))
-                      : after;
-                }));
+    return host.call(
+        context ->
+            ImagePins.ask(
+                registry,
+                List.of(spec),
+                pins ->
+                    host.submit(
+                        context,
+                        tx -> {
+                          Service present = Lookup.service(tx, service);
+                          requireVersion(present, version);
+                          Service after = changed(tx, present, pinned(spec, present, pins));
+                          return verbatim && after == present && !present.repeated()
+                              ? tx.put(present.withRepeated(true))
+                              : after;
+                        })));
   }
 
   private Service changed(Transaction tx, Service present, ServiceSpec spec) {

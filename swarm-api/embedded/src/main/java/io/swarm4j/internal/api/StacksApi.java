@@ -113,14 +113,16 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
-    RequestContext context = host.context();
-    return ImagePins.ask(
-            host.registry(),
-            stack.services(),
-            pins ->
-                host.submit(
-                    context, tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
-        .thenApply(done -> withWarnings(done, stack));
+    return host.call(
+        context ->
+            ImagePins.ask(
+                    host.registry(),
+                    stack.services(),
+                    pins ->
+                        host.submit(
+                            context,
+                            tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
+                .thenApply(done -> withWarnings(done, stack)));
   }
 
   private Deployment withWarnings(Deployment done, Stack stack) {
@@ -156,7 +158,10 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String name) {
-    RequestContext context = host.context();
+    return host.call(context -> remove(context, name));
+  }
+
+  private CompletionStage<@Nullable Void> remove(RequestContext context, String name) {
     return host.submit(context, tx -> StackRemoval.begin(tx, name))
         .thenCompose(
             removal ->

@@ -1,6 +1,7 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.Rotation;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.SpecValidator;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -78,15 +80,18 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public CompletionStage<T> createAsync(S spec) {
-    return host.submit(
-            tx -> {
-              if (latest(tx, nameOf(spec)) != null) {
-                throw new ConflictException(
-                    ConflictException.Kind.EXISTS, kind + " " + nameOf(spec) + " already exists");
-              }
-              return put(tx, spec, null, host.ids());
-            })
-        .thenApply(this::shown);
+    return submitAndShow(
+        tx -> {
+          if (latest(tx, nameOf(spec)) != null) {
+            throw new ConflictException(
+                ConflictException.Kind.EXISTS, kind + " " + nameOf(spec) + " already exists");
+          }
+          return put(tx, spec, null, host.ids());
+        });
+  }
+
+  private CompletionStage<T> submitAndShow(Function<Transaction, T> request) {
+    return host.call(context -> host.submit(context, request).thenApply(this::shown));
   }
 
   /**
@@ -118,7 +123,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public CompletionStage<T> addVersionAsync(S spec) {
-    return host.submit(tx -> next(tx, spec)).thenApply(this::shown);
+    return submitAndShow(tx -> next(tx, spec));
   }
 
   private T next(Transaction tx, S spec) {
@@ -134,7 +139,12 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public CompletionStage<Rotation> rotateAsync(S spec, Duration timeout) {
+    return host.call(context -> rotate(context, spec, timeout));
+  }
+
+  private CompletionStage<Rotation> rotate(RequestContext context, S spec, Duration timeout) {
     return host.submit(
+            context,
             tx -> {
               PayloadVersion news = next(tx, spec).which();
               for (Service service : users(tx, each -> Rotations.uses(tx, each, news))) {
@@ -166,16 +176,15 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
 
   public CompletionStage<T> updateLabelsAsync(
       String key, long version, Map<String, String> labels) {
-    return host.submit(
-            tx -> {
-              T present = lookup(tx, key);
-              if (present.meta().version() != version) {
-                throw ConflictException.outOfSequence(
-                    kind, present.which().name(), version, present.meta().version());
-              }
-              return tx.put(relabelled(present, labels));
-            })
-        .thenApply(this::shown);
+    return submitAndShow(
+        tx -> {
+          T present = lookup(tx, key);
+          if (present.meta().version() != version) {
+            throw ConflictException.outOfSequence(
+                kind, present.which().name(), version, present.meta().version());
+          }
+          return tx.put(relabelled(present, labels));
+        });
   }
 
   public List<String> users(String key) {
@@ -189,7 +198,12 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public CompletionStage<@Nullable Void> removeAsync(String key) {
+    return host.call(context -> remove(context, key));
+  }
+
+  private CompletionStage<@Nullable Void> remove(RequestContext context, String key) {
     return host.submit(
+            context,
             tx -> {
               T present = lookup(tx, key);
               List<Service> users =

@@ -100,13 +100,15 @@ public final class TransactCall {
    * revision of the commit.
    */
   public CompletionStage<Long> start() {
-    return host.forUsers(
-        UpdateCall.send(
-            () -> {
-              host.watches().untilClosed(result);
-              guarded(() -> attempt(false));
-              return result;
-            }));
+    return host.abandoning(
+        host.forUsers(
+            UpdateCall.send(
+                () -> {
+                  host.watches().untilClosed(result);
+                  guarded(() -> attempt(false));
+                  return result;
+                })),
+        context::abandon);
   }
 
   /**
@@ -201,6 +203,7 @@ public final class TransactCall {
               Throwable cause = failure == null ? null : Waiting.cause(failure);
               if (cause instanceof UnavailableException
                   && !context.isExpired()
+                  && !context.isAbandoned()
                   && !result.isDone()) {
                 host.watches()
                     .loop()
@@ -263,6 +266,7 @@ public final class TransactCall {
   private void guarded(Runnable next) {
     try {
       if (!result.isDone()) {
+        context.requireAwaited();
         next.run();
       }
     } catch (RuntimeException failure) {

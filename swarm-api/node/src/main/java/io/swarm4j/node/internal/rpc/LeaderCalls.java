@@ -75,7 +75,12 @@ public final class LeaderCalls implements AutoCloseable {
   public <Q, A> CompletionStage<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
     Attempt<Q, A> attempt = new Attempt<>(method, request, MonotonicTime.now(loop).plus(limit));
     underWay.add(attempt.answer);
-    attempt.answer.whenComplete((value, failure) -> underWay.remove(attempt.answer));
+    var unused =
+        attempt.answer.whenComplete(
+            (value, failure) -> {
+              underWay.remove(attempt.answer);
+              attempt.open.forEach(call -> call.cancel(false));
+            });
     if (closed) {
       attempt.answer.completeExceptionally(closed());
     } else {
@@ -133,6 +138,10 @@ public final class LeaderCalls implements AutoCloseable {
     private final CompletableFuture<A> answer = new CompletableFuture<>();
     private final ArrayDeque<HostPort> next = new ArrayDeque<>();
     private final Set<HostPort> tried = new LinkedHashSet<>();
+
+    /** The tries without an answer. Any thread may cancel them. */
+    private final Set<CompletableFuture<A>> open = ConcurrentHashMap.newKeySet();
+
     private Duration pause = FIRST_PAUSE;
     private int rounds;
     private int tries;
@@ -157,6 +166,7 @@ public final class LeaderCalls implements AutoCloseable {
       step();
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // a try is equal to itself only
     private void step() {
       if (answer.isDone()) {
         return; // The call was cancelled.
@@ -172,11 +182,18 @@ public final class LeaderCalls implements AutoCloseable {
       HostPort asked = target;
       int present = ++tries;
       asking.put(this, asked);
-      client
-          .call(asked, method, request, ONE_TRY)
-          .whenComplete(
-              (value, failure) ->
-                  loop.execute(() -> end(present, () -> answered(asked, value, failure))));
+      CompletableFuture<A> call =
+          client.call(asked, method, request, ONE_TRY).toCompletableFuture();
+      open.add(call);
+      var unused =
+          call.whenComplete(
+              (value, failure) -> {
+                open.remove(call);
+                loop.execute(() -> end(present, () -> answered(asked, value, failure)));
+              });
+      if (answer.isDone()) {
+        call.cancel(false);
+      }
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -152,12 +153,14 @@ public final class ManagerClient implements AutoCloseable {
     CompletableFuture<A> answer = new CompletableFuture<>();
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
-    ClientCalls.asyncUnaryCall(
+    ClientCall<Q, A> call =
         channel.newCall(
             method,
             method == NodeProtocol.JOIN
                 ? options.withCompression(PaddedGzipCompressor.name())
-                : options),
+                : options);
+    ClientCalls.asyncUnaryCall(
+        call,
         request,
         new StreamObserver<A>() {
           @Override
@@ -178,6 +181,14 @@ public final class ManagerClient implements AutoCloseable {
             // There is nothing to do, because onNext has already delivered the only response.
           }
         });
+    var unused =
+        answer.whenComplete(
+            (value, failure) -> {
+              // gRPC holds a request back until the connection is made, and would send it then.
+              if (answer.isCancelled() && channel.getState(false) != ConnectivityState.READY) {
+                call.cancel("the caller no longer waits", null);
+              }
+            });
     return answer;
   }
 
