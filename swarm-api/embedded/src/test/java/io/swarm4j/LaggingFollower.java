@@ -84,7 +84,7 @@ public final class LaggingFollower implements AutoCloseable {
   /** Whether the follower receives the leader's answers and entries. */
   private volatile boolean answering = true;
 
-  private volatile boolean holding;
+  private volatile int holdsFrom = Integer.MAX_VALUE;
   private final AtomicInteger sends = new AtomicInteger();
 
   public LaggingFollower(Time time) {
@@ -161,7 +161,7 @@ public final class LaggingFollower implements AutoCloseable {
 
   private void send(
       LeaderLink.Write write, Duration left, CompletableFuture<LeaderLink.Outcome> answer) {
-    if (holding && !answer.isDone()) {
+    if (sends.get() >= holdsFrom && !answer.isDone()) {
       following.manager().loop().schedule(RETRY, () -> send(write, left, answer));
       return;
     } else if (answer.isDone() || left.isNegative()) {
@@ -223,11 +223,19 @@ public final class LaggingFollower implements AutoCloseable {
 
   /** Keeps the follower's writes back until {@link #heal}, for longer than any caller waits. */
   public void holdWrites() {
-    holding = true;
+    holdsFrom = 0;
+  }
+
+  /**
+   * Delivers one more write, and delays all further copies until {@link #heal}, however long that
+   * is.
+   */
+  public void holdWritesAfterTheFirst() {
+    holdsFrom = sends.get() + 1;
   }
 
   public void heal() {
-    holding = false;
+    holdsFrom = Integer.MAX_VALUE;
     reachable = true;
     answering = true;
   }

@@ -213,7 +213,7 @@ final class Rules {
   static ArchRule fewClassesLookBeyondAScope() {
     return CompositeArchRule.of(
             onlyCall(
-                "ScopedAccess|AdmissionChain|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|UsageApi|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                "RequestReceipts|ScopedAccess|AdmissionChain|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|UsageApi|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
                 Confinement.class,
                 "whole"))
         .and(

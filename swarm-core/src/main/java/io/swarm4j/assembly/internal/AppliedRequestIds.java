@@ -22,7 +22,12 @@ final class AppliedRequestIds {
   private final Map<Long, Consumer<Commit>> expected = new HashMap<>();
   private final Map<Long, Long> recent = new LinkedHashMap<>();
 
-  /** Registers a listener that is called once with the commit that contains the given request. */
+  /** The log has delivered every commit after {@code contiguousAfter} up to {@code newest}. */
+  private long contiguousAfter;
+
+  private long newest;
+
+  /** Passes the commit that carries a request of this manager to {@code listener}. */
   void expect(long request, Consumer<Commit> listener) {
     expected.put(request, listener);
   }
@@ -39,7 +44,19 @@ final class AppliedRequestIds {
     return recent.get(request);
   }
 
+  /**
+   * Returns whether the log has delivered every commit after {@code base} up to {@code revision},
+   * so that no snapshot has hidden a request's number.
+   */
+  boolean sawEveryCommit(long base, long revision) {
+    return revision == base || (newest == revision && contiguousAfter <= base);
+  }
+
   void committed(Commit commit) {
+    if (commit.revision() != newest + 1) {
+      contiguousAfter = commit.revision() - 1;
+    }
+    newest = commit.revision();
     for (Long request : commit.requests()) {
       recent.put(request, commit.revision());
       if (recent.size() > MAX_RECENT) {

@@ -81,12 +81,15 @@ final class ForwardedWrites implements Reconciler {
    */
   Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
-    Long earlier = applied.revisionOf(request.number());
+    StoredRecord receipt =
+        request.hasReceipt() ? null : RequestReceipts.of(Scope.DEFAULT, request.number());
+    Long earlier = committedRevision(tx, request, receipt);
     if (earlier != null) {
       return new Outcome(earlier, earlier);
     }
     List<Premise> premises = request.premises();
     if (refused.contains(request.number())
+        || RequestReceipts.horizon(tx) > request.base() // It may repeat a write without a receipt.
         || !writesWhatItRead(tx, request)
         || overlooksRuns(tx, request)
         || !(premises == null
@@ -98,11 +101,29 @@ final class ForwardedWrites implements Reconciler {
       }
       return new Outcome(null, newest);
     }
+    if (receipt != null) {
+      RequestReceipts.store(tx, receipt);
+    }
     if (tx instanceof StoreTransaction turn) {
       turn.carries(request.number());
       turn.by(request.changes().authors());
     }
     return new Outcome(tx.revision(), tx.revision());
+  }
+
+  /**
+   * Returns the revision that contains an earlier copy of the write, or null if none is known.
+   *
+   * <p>A write with its own receipt needs no answer here: the stored receipt makes the copy stale,
+   * and the sender finds the receipt when it runs the request again. The recent numbers save the
+   * sender that detour, and are all that a swarm without receipts has.
+   */
+  private @Nullable Long committedRevision(
+      Transaction tx, Write request, @Nullable StoredRecord receipt) {
+    StoredRecord stored = receipt == null ? null : tx.record(receipt.id());
+    return stored == null
+        ? applied.revisionOf(request.number())
+        : Long.valueOf(stored.meta().version());
   }
 
   private boolean applyRequest(Transaction tx, Write request) {
@@ -186,8 +207,9 @@ final class ForwardedWrites implements Reconciler {
    * although user-specified data has changed since the request ran.
    */
   private boolean isReadmitted(Transaction tx, Write request) {
-    List<StoreObject> puts = request.changes().puts();
-    if (request.changes().size() != 1 || puts.isEmpty()) {
+    List<StoreObject> puts =
+        request.changes().puts().stream().filter(put -> !RequestReceipts.isReceipt(put)).toList();
+    if (puts.size() != 1 || !request.changes().deletes().isEmpty()) {
       return false;
     }
     StoreObject made = puts.get(0);

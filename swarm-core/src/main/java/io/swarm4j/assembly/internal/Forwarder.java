@@ -4,7 +4,9 @@ import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Meta;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
@@ -35,18 +37,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits requests on any manager. The leader runs a request in its own control loop. A follower
- * runs the request on its replica of the state and sends the resulting writes to the leader,
- * because a request is a Java function and cannot be transmitted. The cost of this design is that a
- * follower must run the request again after a conflict.
+ * Submits requests on any manager: the leader runs them itself, a follower runs them on its copy of
+ * the state and has the leader commit what they did.
  *
- * <p>A request that writes is confirmed by its commit. A request that writes nothing, because the
- * state is already as desired or the request is rejected, is treated as a read, and its result is
- * returned only after the {@link ReadBarrier}. This prevents stale results from a lagging follower,
- * and from a leader that has been replaced without noticing.
+ * <p>A request that writes is confirmed by its commit. One that writes nothing, because it finds
+ * what it wants or is refused, is a read, and is confirmed as one: its result counts only after the
+ * read barrier, on a follower that lags as on a leader that was replaced without knowing it.
  *
- * <p>This class tracks the requests in progress. Requests may be submitted from any thread, and
- * retries run on the manager's loop.
+ * <p>A request whose write was refused runs again. A refusal does not prove that an earlier copy of
+ * the write has not committed, so each further run first rules that out: by the log if this manager
+ * has seen every entry since, and otherwise by the {@linkplain RequestReceipts receipts}.
  */
 public final class Forwarder implements AutoCloseable {
   /** The interval at which a waiting request checks whether the local replica has caught up. */
@@ -57,6 +57,7 @@ public final class Forwarder implements AutoCloseable {
   private final AppliedRequestIds applied;
   private final LeaderLink link;
   private final Supplier<CompletionStage<Void>> barrier;
+  private final ReplicaFreshness freshness;
   private final Chance chance; // Confined to the manager's loop.
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
   private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
@@ -75,6 +76,7 @@ public final class Forwarder implements AutoCloseable {
     this.link = link;
     this.barrier = barrier;
     this.chance = chance;
+    this.freshness = new ReplicaFreshness(manager.loop(), barrier);
   }
 
   /**
@@ -129,11 +131,8 @@ public final class Forwarder implements AutoCloseable {
     private final Function<Transaction, T> request;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
-    /**
-     * The ids of all writes sent for this request. A write that a former leader has reported as
-     * rejected may still appear in the log.
-     */
-    private final List<Long> sent = new ArrayList<>(0);
+    /** Its writes so far. The log may still show one that a former leader has refused. */
+    private final List<Sent<T>> sent = new ArrayList<>(0);
 
     private int tries;
     private boolean committed;
@@ -175,7 +174,7 @@ public final class Forwarder implements AutoCloseable {
               () -> {
                 open.remove(this);
                 call.cancel(false);
-                sent.forEach(applied::forget);
+                sent.forEach(each -> applied.forget(each.write().number()));
               });
     }
 
@@ -213,15 +212,57 @@ public final class Forwarder implements AutoCloseable {
       } else if (manager.isLeading()) {
         open.remove(this);
         runAsLeader();
+      } else if (freshness.isFresh()) {
+        open.add(this);
+        runAsFollower();
       } else {
         open.add(this);
+        CompletableFuture<?> fresh = freshness.await(context.remaining());
+        call = fresh;
+        after(
+            fresh,
+            (done, failure) -> {
+              if (failure == null) {
+                runFresh();
+              } else {
+                fail(failure);
+              }
+            });
+      }
+    }
+
+    private void runFresh() {
+      if (manager.isLeading()) {
+        run();
+      } else {
         runAsFollower();
       }
     }
 
+    /** Runs the request, unless one of its earlier writes has committed or may have. */
+    private T runOnce(Transaction tx) {
+      for (Sent<T> earlier : sent) {
+        Write write = earlier.write();
+        if (write.hasReceipt()) {
+          continue; // The request looks for its own receipt.
+        }
+        StoredRecord receipt = tx.record(RequestReceipts.of(Scope.DEFAULT, write.number()).id());
+        if (receipt != null) {
+          return committedAt(earlier.value(), write, receipt.meta().version());
+        }
+        boolean disproved =
+            applied.sawEveryCommit(write.base(), manager.store().view().revision())
+                || (earlier.getsReceipt() && RequestReceipts.horizon(tx) <= write.base());
+        if (!disproved) {
+          throw RequestReceipts.outcomeUnknown();
+        }
+      }
+      return request.apply(tx);
+    }
+
     private void runAsLeader() {
       long leadership = manager.leadership();
-      ObservedRequest<T> run = new ObservedRequest<>(request);
+      ObservedRequest<T> run = new ObservedRequest<>(this::runOnce);
       context
           .submitTo(manager.control(), run)
           .whenComplete(
@@ -246,7 +287,7 @@ public final class Forwarder implements AutoCloseable {
       T value;
       List<Change> changes;
       try {
-        value = request.apply(tx);
+        value = runOnce(tx);
         changes = tx.netChanges();
         EntrySize.check(changes); // The leader could not receive a larger entry.
       } catch (RuntimeException | Error refused) {
@@ -270,11 +311,13 @@ public final class Forwarder implements AutoCloseable {
         answer.run();
         return;
       }
+      MonotonicTime asked = MonotonicTime.now(manager.loop());
       after(
           barrier.get(),
           (done, failure) -> {
             if (failure == null) {
               current = true;
+              freshness.wasCurrentAt(asked);
               afterBarrier.run();
             } else {
               fail(failure);
@@ -283,11 +326,14 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void send(Write write, T value) {
-      sent.add(write.number());
+      int level = manager.store().view().cluster().featureLevel();
+      sent.add(new Sent<>(write, value, level >= RequestReceipts.HORIZON_LEVEL));
+      MonotonicTime sentAt = MonotonicTime.now(manager.loop());
       applied.expect(
           write.number(),
           commit -> {
             committed = true;
+            freshness.wasCurrentAt(sentAt);
             onLoop(() -> result.complete(asStored(value, write, commit)));
           });
       CompletableFuture<Outcome> asked = link.send(write, context.remaining());
@@ -346,9 +392,14 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Wraps a request that runs on the leader, and records whether its last run wrote anything or
-   * threw an exception.
+   * A write that was sent to the leader.
+   *
+   * @param value what the run that made the write returned
+   * @param getsReceipt whether every possible leader would store a receipt with the write
    */
+  private record Sent<T>(Write write, T value, boolean getsReceipt) {}
+
+  /** A request on the leader, and what its last run did. */
   private static final class ObservedRequest<T> implements Function<Transaction, T> {
     private final Function<Transaction, T> request;
 

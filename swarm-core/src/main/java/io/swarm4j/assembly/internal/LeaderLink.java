@@ -43,6 +43,11 @@ public interface LeaderLink {
           ? new Write(base, changes, expected, number, stated.premises())
           : this;
     }
+
+    /** Returns whether the request has written its own {@linkplain RequestReceipts receipt}. */
+    boolean hasReceipt() {
+      return changes.puts().stream().anyMatch(RequestReceipts::isReceipt);
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.records;
 
+import io.swarm4j.assembly.internal.RequestReceipts;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoredRecord;
@@ -28,16 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Receipts implements Reconciler {
   /** The record kind of the receipts for transactions whose request id was supplied by the user. */
-  static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
+  static final String OF_REQUESTS = RequestReceipts.OF_REQUESTS;
 
   /**
    * The record kind of the receipts for single writes with a generated request id. These receipts
    * are needed only while the call is in progress.
    */
-  static final String OF_WRITES = StoredRecord.RESERVED + "write";
+  static final String OF_WRITES = RequestReceipts.OF_WRITES;
 
   private static final Map<String, Duration> KEPT =
-      Map.of(OF_REQUESTS, Duration.ofHours(24), OF_WRITES, Duration.ofMinutes(2));
+      Map.of(OF_REQUESTS, Duration.ofHours(24), OF_WRITES, RequestReceipts.WRITE_RETENTION);
   private static final int MAX_COUNT = 100_000;
   private static final Duration SWEEP = Duration.ofMinutes(1);
 
@@ -51,6 +52,10 @@ public final class Receipts implements Reconciler {
   private final Map<Queue, Map<RecordId, Instant>> queues = new LinkedHashMap<>();
 
   private int count;
+
+  /** The highest revision of a receipt that this leader has deleted. */
+  private long deletedUpTo;
+
   private @Nullable Control control;
   private @Nullable Timer sweep;
 
@@ -98,6 +103,7 @@ public final class Receipts implements Reconciler {
       while (count > most && queues.containsKey(longest)) {
         deleteOldest(longest, tx);
       }
+      RequestReceipts.advanceHorizon(tx, deletedUpTo);
     }
     planSweep();
   }
@@ -134,6 +140,8 @@ public final class Receipts implements Reconciler {
   private void deleteOldest(Queue queue, Transaction tx) {
     RecordId id = oldest(queue).getKey();
     forget(queue, id);
+    StoredRecord receipt = tx.record(id);
+    deletedUpTo = Math.max(deletedUpTo, receipt == null ? 0 : receipt.meta().version());
     tx.delete(id);
   }
 
@@ -148,11 +156,13 @@ public final class Receipts implements Reconciler {
       while (queues.containsKey(queue) && oldest(queue).getValue().isBefore(tx.now())) {
         if (tx.isFull()) {
           sweep = Objects.requireNonNull(control).after(Duration.ZERO, this::expire);
+          RequestReceipts.advanceHorizon(tx, deletedUpTo);
           return;
         }
         deleteOldest(queue, tx);
       }
     }
+    RequestReceipts.advanceHorizon(tx, deletedUpTo);
     sweep = null;
   }
 
@@ -164,6 +174,7 @@ public final class Receipts implements Reconciler {
     sweep = null;
     control = null;
     queues.clear();
+    deletedUpTo = 0;
     count = 0;
   }
 }

@@ -3,11 +3,13 @@ package io.swarm4j.internal.records;
 import io.swarm4j.SwarmTransaction;
 import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.assembly.internal.RequestContext;
+import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoredRecord;
@@ -48,6 +50,7 @@ public final class TransactCall {
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private volatile @Nullable Throwable thrown;
   private int conflicts;
+  private boolean passedBarrier;
 
   /**
    * The result of a commit attempt.
@@ -105,7 +108,7 @@ public final class TransactCall {
             UpdateCall.send(
                 () -> {
                   host.watches().untilClosed(result);
-                  guarded(() -> attempt(false));
+                  begin();
                   return result;
                 })),
         context::abandon);
@@ -117,6 +120,10 @@ public final class TransactCall {
    */
   public long join() {
     UpdateCall.refuseBlocking();
+    if (mayOverlookRepeat()) {
+      ControllerCall.refuseWrite();
+      awaitBarrier();
+    }
     try {
       return host.join(start());
     } catch (SwarmException failure) {
@@ -152,7 +159,7 @@ public final class TransactCall {
       call.end(false);
       result.complete(repeated(earlier, fingerprint));
     } else if (failure == null) {
-      commit(call, draft, fingerprint);
+      commit(call, draft, fingerprint, new RetryGuard(host.options().time()));
     } else {
       call.end(false);
       failed(draft, failure, current);
@@ -190,24 +197,59 @@ public final class TransactCall {
             });
   }
 
+  private void begin() {
+    if (mayOverlookRepeat()) {
+      var unused =
+          host.state()
+              .caughtUp()
+              .whenComplete((done, failure) -> offLoop(() -> attempt(failure == null)));
+    } else {
+      guarded(() -> attempt(false));
+    }
+  }
+
+  /**
+   * Returns whether this manager must pass the read barrier before it calls the function. A repeat
+   * with stated content must not call the function, and a follower may not have the receipt yet.
+   */
+  private boolean mayOverlookRepeat() {
+    return !passedBarrier
+        && content != null
+        && kind.equals(Receipts.OF_REQUESTS)
+        && !host.state().isLeading();
+  }
+
+  /** Waits on the caller's thread, so that the first call of the function runs on that thread. */
+  private void awaitBarrier() {
+    passedBarrier = true;
+    try {
+      host.join(host.state().caughtUp());
+    } catch (UnavailableException noLeader) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw noLeader;
+      } // Otherwise the commit waits for a leader, and finds a receipt if there is one.
+    }
+  }
+
   private void fail(Throwable failure) {
     thrown = failure;
     result.completeExceptionally(failure);
   }
 
-  private void commit(UpdateCall call, Draft draft, Payload fingerprint) {
+  private void commit(UpdateCall call, Draft draft, Payload fingerprint, RetryGuard guard) {
     draft
-        .<Outcome>submit(pins -> tx -> write(tx, draft, pins, fingerprint))
+        .<Outcome>submit(pins -> tx -> write(tx, draft, pins, fingerprint, guard))
         .whenComplete(
             (outcome, failure) -> {
               Throwable cause = failure == null ? null : Waiting.cause(failure);
               if (cause instanceof UnavailableException
+                  && !(cause instanceof OutcomeUnknownException)
                   && !context.isExpired()
                   && !context.isAbandoned()
                   && !result.isDone()) {
                 host.watches()
                     .loop()
-                    .schedule(PAUSE, () -> offLoop(() -> commit(call, draft, fingerprint)));
+                    .schedule(PAUSE, () -> offLoop(() -> commit(call, draft, fingerprint, guard)));
                 return;
               }
               call.end(cause == null && outcome.revision() != 0);
@@ -223,16 +265,19 @@ public final class TransactCall {
             });
   }
 
-  private Outcome write(Transaction tx, Draft draft, ImagePins pins, Payload fingerprint) {
+  private Outcome write(
+      Transaction tx, Draft draft, ImagePins pins, Payload fingerprint, RetryGuard guard) {
     StoredRecord earlier = tx.record(receipt);
     if (earlier != null) {
       return new Outcome(repeated(earlier, fingerprint), List.of());
     }
+    guard.requireNotCommitted(tx);
     List<Premise> premises = draft.applyTo(tx, pins);
     if (premises == null) {
       return new Outcome(0, List.of());
     }
     tx.put(StoredRecord.of(user.scope(), kind, requestId, fingerprint));
+    guard.wrote(tx);
     return new Outcome(tx.revision(), premises);
   }
 

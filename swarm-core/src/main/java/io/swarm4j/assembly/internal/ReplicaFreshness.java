@@ -1,0 +1,97 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a follower's requests back until its replica is known to have been current recently.
+ *
+ * <p>A write from a replica that is older than the {@linkplain RequestReceipts horizon} has an
+ * unknown outcome as soon as its answer is a refusal. That would hit the first write of a member
+ * that was stopped, paused or cut off for some minutes. So such a member passes the read barrier
+ * first, and sends nothing until then. A follower that writes regularly never waits here, because
+ * each of its commits shows that its replica is current. On the manager's loop only.
+ */
+final class ReplicaFreshness {
+  private static final Duration MAX_AGE = RequestReceipts.WRITE_RETENTION.dividedBy(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  private final Loop loop;
+  private final Supplier<CompletionStage<Void>> barrier;
+
+  /** In the order of their arrival. */
+  private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
+
+  private @Nullable MonotonicTime currentAt;
+  private @Nullable Throwable lastFailure;
+  private boolean asking;
+
+  ReplicaFreshness(Loop loop, Supplier<CompletionStage<Void>> barrier) {
+    this.loop = loop;
+    this.barrier = barrier;
+  }
+
+  boolean isFresh() {
+    return currentAt != null && MonotonicTime.now(loop).isBefore(currentAt.plus(MAX_AGE));
+  }
+
+  /** Notes that the replica has every change that was confirmed before {@code time}. */
+  void wasCurrentAt(MonotonicTime time) {
+    currentAt = currentAt == null || time.isAfter(currentAt) ? time : currentAt;
+  }
+
+  /** Returns a future that completes once the replica is fresh, or fails after {@code limit}. */
+  CompletableFuture<@Nullable Void> await(Duration limit) {
+    CompletableFuture<@Nullable Void> fresh = new CompletableFuture<>();
+    waiting.add(fresh);
+    Timer timeout = loop.schedule(limit, () -> fresh.completeExceptionally(failure()));
+    var unused = fresh.whenComplete((done, failure) -> timeout.cancel());
+    if (!asking) {
+      ask();
+    }
+    return fresh;
+  }
+
+  private Throwable failure() {
+    return lastFailure != null
+        ? lastFailure
+        : new UnavailableException(
+            "this manager has not caught up with the leader in time, so the request was not sent;"
+                + " try again, or use another manager");
+  }
+
+  private void ask() {
+    waiting.removeIf(CompletableFuture::isDone);
+    asking = !waiting.isEmpty();
+    if (asking) {
+      MonotonicTime asked = MonotonicTime.now(loop);
+      var unused =
+          barrier
+              .get()
+              .whenComplete((done, failure) -> loop.execute(() -> answered(asked, failure)));
+    }
+  }
+
+  private void answered(MonotonicTime asked, @Nullable Throwable failure) {
+    if (failure != null) {
+      lastFailure = Forwarder.cause(failure);
+      loop.schedule(RETRY_DELAY, this::ask);
+      return;
+    }
+    lastFailure = null;
+    asking = false;
+    wasCurrentAt(asked);
+    List<CompletableFuture<@Nullable Void>> released = List.copyOf(waiting);
+    waiting.clear();
+    released.forEach(fresh -> fresh.complete(null));
+  }
+}

@@ -1,0 +1,88 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.model.OutcomeUnknownException;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+
+/**
+ * The replicated state that makes a retried request take effect at most once.
+ *
+ * <p>A request that can be retried stores a <em>receipt</em> in the same revision as its writes. A
+ * receipt is a reserved record that is named after the request, so it is part of the log, of
+ * snapshots and of backups. A retry that finds the receipt returns the first outcome. Transactions
+ * and calls of jobs write their own receipts, because they also retry at the leader. The leader
+ * adds a receipt to every other forwarded write.
+ *
+ * <p>Receipts are deleted when they are old or too many. The <em>horizon</em> is the highest
+ * revision whose receipt has been deleted. A request that ran on revision {@code r} commits after
+ * {@code r}. So a missing receipt proves that the request has not committed only while the horizon
+ * is at most {@code r}; see {@link RetryGuard}. The proof compares revisions and needs no clock.
+ */
+public final class RequestReceipts {
+  /** The kind of the receipts of users' request ids. */
+  public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
+
+  /** The kind of the receipts that only the call in progress needs. */
+  public static final String OF_WRITES = StoredRecord.RESERVED + "write";
+
+  /** How long a receipt of the kind {@link #OF_WRITES} is kept at least. */
+  public static final Duration WRITE_RETENTION = Duration.ofMinutes(2);
+
+  /** The first feature level at which every leader maintains the horizon. */
+  static final int HORIZON_LEVEL = 5;
+
+  /** The first feature level at which every node hides receipts from the watchers of events. */
+  private static final int RECEIPT_LEVEL = 4;
+
+  private static final Payload NO_CONTENT = new Payload(new byte[0]);
+  private static final StoredRecord HORIZON =
+      StoredRecord.of(Scope.DEFAULT, StoredRecord.RESERVED + "horizon", "receipts", NO_CONTENT);
+
+  private RequestReceipts() {}
+
+  /** Returns the receipt of a request that no user has named. */
+  public static StoredRecord of(String scope, long request) {
+    return StoredRecord.of(scope, OF_WRITES, Long.toHexString(request), NO_CONTENT);
+  }
+
+  /** Stores a receipt from {@link #of}, unless the swarm's feature level is too low for it. */
+  public static void store(Transaction tx, StoredRecord receipt) {
+    if (tx.cluster().featureLevel() >= RECEIPT_LEVEL) {
+      tx.put(receipt);
+    }
+  }
+
+  public static boolean isReceipt(StoreObject object) {
+    return object instanceof StoredRecord record
+        && (record.kind().equals(OF_WRITES) || record.kind().equals(OF_REQUESTS));
+  }
+
+  /** Returns the highest revision whose receipt has been deleted, or 0 if there is none. */
+  static long horizon(State state) {
+    StoredRecord horizon = Confinement.whole(state).record(HORIZON.id());
+    return horizon == null ? 0 : ByteBuffer.wrap(horizon.value().bytes()).getLong();
+  }
+
+  /** Records that {@code tx} deletes receipts of revisions up to {@code revision}. */
+  public static void advanceHorizon(Transaction tx, long revision) {
+    if (tx.cluster().featureLevel() >= HORIZON_LEVEL && revision > horizon(tx)) {
+      Payload value = new Payload(ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
+      tx.put(new StoredRecord(HORIZON.id(), HORIZON.meta(), HORIZON.kind(), HORIZON.name(), value));
+    }
+  }
+
+  /** Returns the error for a request whose receipt may have been deleted. */
+  static OutcomeUnknownException outcomeUnknown() {
+    return new OutcomeUnknownException(
+        "outcome unknown: the leader's answer was lost, and the swarm has no receipt from which it"
+            + " could tell whether the request took effect. The request was not run again; check the"
+            + " state before you repeat it");
+  }
+}
