@@ -26,9 +26,12 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,8 @@ public final class Host implements AutoCloseable {
 
   public static final String CLOSED = "the swarm is closed";
 
+  private static final Duration WITHDRAWAL_LIMIT = Duration.ofSeconds(2);
+
   private final SwarmOptions options;
   private final Waiting waiting;
   private final TaskAccess taskAccess;
@@ -62,6 +67,7 @@ public final class Host implements AutoCloseable {
   private final NodeAccess nodes;
   private final NetworkAccess network;
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
+  private final Set<Supplier<CompletionStage<?>>> beforeClose = ConcurrentHashMap.newKeySet();
   private final Host whole;
   private final String scope;
   private final @Nullable ScopeId scopeId;
@@ -351,6 +357,31 @@ public final class Host implements AutoCloseable {
     chain.close();
     watches.close();
     Closeables.quietly(taskAccess);
+  }
+
+  /**
+   * Registers a step of {@link #withdrawCalls}.
+   *
+   * @return removes the registration
+   */
+  public Runnable beforeClose(Supplier<CompletionStage<?>> withdrawal) {
+    whole.beforeClose.add(withdrawal);
+    return () -> whole.beforeClose.remove(withdrawal);
+  }
+
+  /**
+   * Ends the calls that wait for their turn, so that the leader does not start them after this host
+   * has closed. Waits briefly for the leader, and does not fail if there is none.
+   */
+  public void withdrawCalls() {
+    CompletableFuture<?>[] withdrawals =
+        List.copyOf(beforeClose).stream()
+            .map(step -> step.get().toCompletableFuture())
+            .toArray(CompletableFuture[]::new);
+    if (withdrawals.length > 0) {
+      Closeables.quietly(
+          () -> waiting.join(CompletableFuture.allOf(withdrawals), WITHDRAWAL_LIMIT));
+    }
   }
 
   /** Closes the host, giving tasks at most {@link #CLOSE_LIMIT} to stop. */

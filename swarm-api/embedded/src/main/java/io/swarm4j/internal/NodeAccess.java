@@ -94,6 +94,7 @@ public interface NodeAccess {
    * @param limit the maximum grace period of a task
    */
   default void close(Host facade, Duration limit) {
+    facade.withdrawCalls();
     facade.release();
   }
 }

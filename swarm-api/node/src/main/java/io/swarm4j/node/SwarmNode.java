@@ -962,7 +962,8 @@ public final class SwarmNode implements AutoCloseable {
     MemberNode present = member;
     member = null;
     if (present != null) {
-      present.close(limit);
+      ClusterMember cluster = configured;
+      present.close(limit, cluster == null ? null : cluster.host());
     }
     directory.close();
   }

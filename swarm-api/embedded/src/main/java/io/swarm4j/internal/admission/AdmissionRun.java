@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -196,6 +197,10 @@ public final class AdmissionRun {
     for (Change change : tx.journal().subList(start, tx.size())) {
       if (!(change.latest() instanceof Task)) {
         net.merge(change.id(), change, (first, last) -> new Change(first.before(), last.after()));
+        Change run = CallQueue.asRun(tx, change);
+        if (run != null) {
+          net.putIfAbsent(run.id(), run);
+        }
       }
     }
     return net.values().stream()

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;
@@ -150,6 +151,11 @@ final class StoredBytes {
     }
     State own = whole.in(scope.name());
     long stored = own.recordBytes() + (long) RECORD_OVERHEAD * own.recordCount();
+    for (Service service : own.services()) {
+      for (StoredRecord ticket : CallQueue.tickets(own, service)) {
+        stored += size(ticket);
+      }
+    }
     long copies = 0;
     for (List<? extends StoreObject> objects :
         List.of(own.services(), own.networks(), own.secrets(), own.configs())) {

@@ -2,6 +2,8 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Workers;
 import io.swarm4j.assembly.internal.RequestContext;
+import io.swarm4j.assembly.internal.RequestReceipts;
+import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
@@ -10,9 +12,12 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
@@ -23,67 +28,113 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts one run of a job and waits for its result.
+ * Starts one run of a job, and waits for its result.
  *
- * <p>The run is tagged with the id of this call, so the start request can be retried safely when
- * its response is lost. The call inspects every commit, because a busy job soon discards its
- * finished runs. The mutable state is confined to the watch loop.
+ * <p>The call's request starts the run, or adds a ticket to the job's {@link CallQueue}. In both
+ * cases it stores a {@linkplain RequestReceipts receipt}, so a request whose answer was lost can be
+ * repeated. The run carries the id of the call. The call reads every commit, because a busy job
+ * soon forgets its runs. If a snapshot has hidden the run, the call fails and does not start
+ * another.
+ *
+ * <p>The state of a call belongs to the loop of the watches. Its requests run on a manager's loop.
  */
 final class JobCall {
   private static final int MAX_PARAMETER_BYTES = 4 * 1024;
   private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration FULL_QUEUE_RETRY = Duration.ofSeconds(1);
+  private static final String JOB_IS_FULL =
+      "the job has reached its limit of concurrent runs; raise JobPolicy.concurrentRuns, or try again later";
+  private static final String QUEUE_IS_FULL =
+      CallQueue.MAX_WAITING
+          + " other calls are waiting for the job; raise JobPolicy.concurrentRuns, or try again later";
 
   private final Host host;
   private final Loop loop;
   private final String job;
   private final Map<String, String> parameters;
-  private final String id;
   private final RequestContext context;
+  private final MonotonicTime deadline;
   private final CompletableFuture<String> result = new CompletableFuture<>();
-  private volatile @Nullable ServiceId service;
+  private volatile Submission submission;
   private @Nullable AutoCloseable watch;
-  private Step step = Step.WAITING;
   private boolean changedMeanwhile;
   private long seen;
-  private int iteration;
+  private volatile int iteration;
   private String obstacle = "no leader has answered";
 
   private enum Step {
     WAITING,
     REQUESTING,
-    STARTED
+    ACCEPTED
   }
 
-  private JobCall(Host host, RequestContext context, String job, Map<String, String> parameters) {
-    this.host = host;
-    this.context = context;
-    this.loop = host.watches().loop();
-    this.job = job;
-    this.parameters = Map.copyOf(parameters);
-    this.id = Long.toHexString(host.options().time().newChance().nextLong());
+  /** One request with its retries. The call makes another only if this one cannot lead to a run. */
+  private final class Submission {
+    private final StoredRecord receipt =
+        RequestReceipts.of(host.scope(), host.options().time().newChance().nextLong());
+    private final String id = receipt.name();
+    private volatile RetryGuard guard = new RetryGuard(host.options().time());
+    private volatile @Nullable ServiceId service;
+    private Step step = Step.WAITING;
+    private @Nullable RecordId ticket;
+    private boolean wasQueued;
+    private boolean missedCommits;
+
+    private @Nullable Service job(State state) {
+      ServiceId known = service;
+      return known == null ? null : state.service(known);
+    }
+
+    private @Nullable JobRun runOf(Service job) {
+      return job.job() == null
+          ? null
+          : job.job().runs().stream()
+              .filter(run -> id.equals(run.parameters().get(JobVariables.CALL)))
+              .findFirst()
+              .orElse(null);
+    }
+
+    private boolean isQueuedIn(State state, Service job) {
+      if (ticket == null || step != Step.ACCEPTED) { // Until then, the job may be replaced.
+        ticket = CallQueue.ticketId(job, id);
+      }
+      return state.record(ticket) != null;
+    }
   }
 
-  static CompletionStage<String> begin(
+  private JobCall(
       Host host,
       RequestContext context,
       String job,
       Map<String, String> parameters,
       Duration timeout) {
-    JobCall call = new JobCall(host, context, job, parameters);
-    int bytes = call.parameters.values().stream().mapToInt(text -> Payload.of(text).size()).sum();
+    this.host = host;
+    this.context = context;
+    this.loop = host.watches().loop();
+    this.job = job;
+    this.parameters = parameters;
+    this.deadline = MonotonicTime.now(context.time()).plus(timeout);
+    this.submission = new Submission();
+  }
+
+  static CompletionStage<String> begin(
+      Host host, RequestContext context, String job, Map<String, String> given, Duration timeout) {
+    Map<String, String> parameters = Map.copyOf(given);
+    int bytes = parameters.values().stream().mapToInt(text -> Payload.of(text).size()).sum();
     Check.of("Jobs")
         .duration(timeout, "timeout")
         .that(
@@ -92,17 +143,21 @@ final class JobCall {
             bytes + " bytes",
             "at most " + MAX_PARAMETER_BYTES + " bytes; store more elsewhere, and pass its address")
         .orThrow();
+    JobCall call = new JobCall(host, context, job, parameters, timeout);
     host.watches().untilClosed(call.result);
     if (!call.result.isDone()) {
       Timer limit = call.loop.schedule(timeout, () -> call.giveUp(timeout));
-      var unused = call.result.whenComplete((done, failure) -> call.end(limit));
+      Runnable unregister = host.beforeClose(call::close);
+      var unused = call.result.whenComplete((done, failure) -> call.end(limit, unregister));
+      var unusedWithdrawal = context.abandoned().thenRun(call::leaveQueue);
       call.loop.execute(call::request);
     }
     return call.result;
   }
 
-  private void end(Timer limit) {
+  private void end(Timer limit, Runnable unregister) {
     limit.cancel();
+    unregister.run();
     loop.execute(
         () -> {
           if (watch != null) {
@@ -112,10 +167,11 @@ final class JobCall {
   }
 
   private void request() {
-    if (result.isDone() || context.isAbandoned() || step != Step.WAITING) {
+    Submission current = submission;
+    if (result.isDone() || context.isAbandoned() || current.step != Step.WAITING) {
       return;
     }
-    step = Step.REQUESTING;
+    current.step = Step.REQUESTING;
     changedMeanwhile = false;
     try {
       if (watch == null) {
@@ -125,79 +181,106 @@ final class JobCall {
                 loop,
                 host.known().revision(),
                 commit -> check(commit.after()),
-                gap -> check(host.known()));
+                gap -> checkAfterGap());
       }
-      submit(this::start)
-          .whenComplete((hindrance, failure) -> loop.execute(() -> heard(hindrance, failure)));
+      host.admit(context.renewed(), tx -> submit(tx, current)) // The call has a timeout of its own.
+          .whenComplete(
+              (hindrance, failure) -> loop.execute(() -> answered(current, hindrance, failure)));
     } catch (RuntimeException failure) {
-      heard("", failure);
+      answered(current, "", failure);
     }
-  }
-
-  private <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    // Each request gets a new deadline, because the call has its own timeout.
-    return host.admit(context.renewed(), request);
   }
 
   /**
-   * Starts the run unless it has already been started. Returns an empty string if the run exists
-   * now, and otherwise the reason why it cannot start yet.
+   * Returns why the swarm cannot accept the call yet, or an empty string once it has accepted it.
    */
-  private String start(Transaction tx) {
-    if (result.isDone()) {
-      return "the call is over";
+  private String submit(Transaction tx, Submission current) {
+    if (tx.record(current.receipt.id()) != null || isRunningOrQueued(tx, current)) {
+      return "";
     }
+    current.guard.requireNotCommitted(tx);
     if (tx.serviceNamed(job) == null
         && !host.isTenant()
         && (isDeclaredHere() || DeclaredServices.isExpected(tx, job))) {
       return "the leader has not created the declared job; if it refuses to, its log says why";
     }
     Service present = JobsApi.find(tx, job);
-    service = present.id();
-    if (ownRun(present) != null) {
-      return "";
-    }
+    current.service = present.id();
     JobsApi.check(present, parameters);
-    if (!JobWrites.mayStart(present)) {
-      return "the job had as many runs as it may; raise concurrentRuns of its policy";
+    String hindrance = startOrEnqueue(tx, present, current.id);
+    if (hindrance.isEmpty()) {
+      RequestReceipts.store(tx, current.receipt);
+      current.guard.wrote(tx);
     }
+    return hindrance;
+  }
+
+  private static boolean isRunningOrQueued(State state, Submission current) {
+    Service present = current.job(state);
+    return present != null
+        && (current.runOf(present) != null
+            || state.record(CallQueue.ticketId(present, current.id)) != null);
+  }
+
+  /** A follower always takes a ticket, because the runs of a busy job make its replica stale. */
+  private String startOrEnqueue(Transaction tx, Service present, String id) {
     Map<String, String> marked = new TreeMap<>(parameters);
     marked.put(JobVariables.CALL, id);
-    JobWrites.start(tx, present, null, marked);
+    boolean queues = CallQueue.isAvailable(tx);
+    int waiting = queues ? CallQueue.tickets(tx, present).size() : 0;
+    if (JobWrites.mayStart(present) && waiting == 0 && (!queues || host.state().isLeading())) {
+      JobWrites.start(tx, present, null, marked);
+    } else if (!queues) {
+      return JOB_IS_FULL;
+    } else if (waiting >= CallQueue.MAX_WAITING) {
+      return QUEUE_IS_FULL;
+    } else {
+      Instant end = tx.now().plus(MonotonicTime.now(context.time()).until(deadline));
+      CallQueue.add(tx, present, id, new CallQueue.Ticket(end, context.actor(), marked));
+    }
     return "";
   }
 
-  /**
-   * Returns whether this node declares the job as a worker. The leader may not have received the
-   * declaration yet.
-   */
+  /** The leader may not have received this node's declarations yet. */
   private boolean isDeclaredHere() {
     return host.options().addedRuntimes().stream()
         .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
         .anyMatch(spec -> spec.name().equalsIgnoreCase(job));
   }
 
-  private void heard(@Nullable String hindrance, @Nullable Throwable failure) {
-    if (step == Step.STARTED) {
+  private void answered(
+      Submission current, @Nullable String hindrance, @Nullable Throwable failure) {
+    if (current.step == Step.ACCEPTED || context.isAbandoned()) {
       return;
     }
-    step = Step.WAITING;
+    current.step = Step.WAITING;
     if (failure != null) {
       Throwable cause = Waiting.cause(failure);
-      if (cause instanceof UnavailableException) {
+      if (cause instanceof UnavailableException && !(cause instanceof OutcomeUnknownException)) {
         obstacle = String.valueOf(cause.getMessage());
         loop.schedule(RETRY, this::request);
       } else {
         result.completeExceptionally(cause);
       }
     } else if (hindrance == null || hindrance.isEmpty()) {
-      step = Step.STARTED;
+      current.step = Step.ACCEPTED;
     } else {
       obstacle = hindrance;
-      if (changedMeanwhile) {
+      // The answer comes from a confirmed state without the receipt, so no write has committed.
+      current.guard = new RetryGuard(host.options().time());
+      current.missedCommits = false;
+      if (hindrance.equals(QUEUE_IS_FULL)) {
+        loop.schedule(FULL_QUEUE_RETRY, this::request);
+      } else if (changedMeanwhile) {
         request();
       }
     }
+  }
+
+  private void checkAfterGap() {
+    View state = host.known();
+    submission.missedCommits |= submission.guard.hasWritten();
+    check(state);
   }
 
   private void check(View state) {
@@ -205,11 +288,11 @@ final class JobCall {
       return;
     }
     seen = state.revision();
-    ServiceId known = service;
-    Service present = known == null ? null : state.service(known);
-    JobRun run = present == null || present.isRemoved() ? null : ownRun(present);
+    Submission current = submission;
+    Service present = current.job(state);
+    JobRun run = present == null || present.isRemoved() ? null : current.runOf(present);
     if (present != null && run != null) {
-      step = Step.STARTED;
+      current.step = Step.ACCEPTED;
       iteration = run.iteration();
       if (!run.isActive()) {
         finish(state, present, run);
@@ -220,19 +303,37 @@ final class JobCall {
               "the swarm no longer has "
                   + name()
                   + ": the job was removed, or keeps too few runs"));
+    } else if (present != null && current.isQueuedIn(state, present)) {
+      if (!current.wasQueued && context.isAbandoned()) {
+        leaveQueue(); // The ticket was on its way when the caller left.
+      }
+      current.step = Step.ACCEPTED;
+      current.wasQueued = true;
+      current.missedCommits = false;
+      obstacle = JOB_IS_FULL;
+    } else {
+      checkWithoutRun(state, current, present);
+    }
+  }
+
+  private void checkWithoutRun(View state, Submission current, @Nullable Service present) {
+    boolean accepted = current.wasQueued || state.record(current.receipt.id()) != null;
+    if (current.missedCommits && (accepted || current.guard.mayHaveLostReceipt(state))) {
+      result.completeExceptionally(
+          new OutcomeUnknownException(
+              "outcome unknown: this manager has missed the changes in which the call of job "
+                  + job
+                  + " may have run, and the swarm keeps no run of that call. The call was not"
+                  + " started again; check its effect before you repeat it"));
+    } else if (accepted) { // No commit has shown a run, so the queue has dropped the ticket.
+      current.step = Step.ACCEPTED;
+      submission = new Submission();
+      obstacle = "the leader has removed the call from the job's queue; its log may say why";
+      loop.schedule(RETRY, this::request);
     } else if (present == null || present.isRemoved() || JobWrites.mayStart(present)) {
       changedMeanwhile = true;
       request();
     }
-  }
-
-  private @Nullable JobRun ownRun(Service present) {
-    return present.job() == null
-        ? null
-        : present.job().runs().stream()
-            .filter(run -> id.equals(run.parameters().get(JobVariables.CALL)))
-            .findFirst()
-            .orElse(null);
   }
 
   private void finish(State state, Service present, JobRun run) {
@@ -272,23 +373,47 @@ final class JobCall {
 
   private void giveUp(Duration timeout) {
     String why = iteration > 0 ? name() + " has not ended, and is cancelled" : obstacle;
-    boolean first =
-        result.completeExceptionally(
-            new UnavailableException(
-                "no result of job " + job + " within " + timeout + ": " + why));
-    if (first && service != null) {
-      var unused = host.admit(host.context().as(context.actor()), this::cancel);
+    if (result.completeExceptionally(
+        new UnavailableException("no result of job " + job + " within " + timeout + ": " + why))) {
+      context.abandon();
+      withdraw(true);
     }
   }
 
-  private boolean cancel(Transaction tx) {
-    ServiceId known = service;
-    Service present = known == null ? null : tx.service(known);
-    JobRun run = present == null ? null : ownRun(present);
-    if (present == null || run == null || !run.isActive()) {
+  /** Ends a call that has no run yet, because its swarm is about to close. */
+  private CompletionStage<?> close() {
+    if (iteration == 0 && result.completeExceptionally(new UnavailableException(Host.CLOSED))) {
+      context.abandon();
+      return withdraw(false);
+    }
+    return CompletableFuture.completedFuture(false);
+  }
+
+  /** A run that has started continues after its caller has left, until the call's time is up. */
+  private void leaveQueue() {
+    if (!result.isDone() && iteration == 0) {
+      withdraw(false);
+    }
+  }
+
+  /** Removes the call's ticket, and with {@code cancelRun} also ends its run. */
+  private CompletionStage<?> withdraw(boolean cancelRun) {
+    Submission current = submission;
+    return current.service == null
+        ? CompletableFuture.completedFuture(false)
+        : host.admit(host.context().as(context.actor()), tx -> withdraw(tx, current, cancelRun));
+  }
+
+  private static boolean withdraw(Transaction tx, Submission current, boolean cancelRun) {
+    Service present = current.job(tx);
+    if (present == null) {
       return false;
     }
-    JobWrites.end(tx, present, run, JobRun.State.CANCELLED, "its caller no longer waits");
+    tx.delete(CallQueue.ticketId(present, current.id));
+    JobRun run = current.runOf(present);
+    if (cancelRun && run != null && run.isActive()) {
+      JobWrites.end(tx, present, run, JobRun.State.CANCELLED, "its caller no longer waits");
+    }
     return true;
   }
 }

@@ -3,6 +3,7 @@ package io.swarm4j.internal.assembly;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.Readmission;
+import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.records.Owners;
 import io.swarm4j.internal.records.Receipts;
@@ -75,6 +76,7 @@ public final class Components {
         new DeclaredServices(),
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
+        new CallQueue(),
         // The updater runs before the reconcilers that replace tasks, so that they see whether a
         // failure has paused the update.
         new Updater(restarts),

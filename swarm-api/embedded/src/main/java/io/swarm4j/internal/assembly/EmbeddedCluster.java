@@ -562,6 +562,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (closed) {
       return;
     }
+    host.withdrawCalls();
     closed = true;
     host.chain().close();
     host.watches().close();

@@ -11,6 +11,7 @@ import io.swarm4j.ServicePlan.Kind;
 import io.swarm4j.ServicePlan.Step;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
@@ -113,6 +114,7 @@ public final class DryRun implements AutoCloseable {
         new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
     // This reconciler would load all transaction receipts, and has no effect on a plan.
     components.removeIf(Receipts.class::isInstance);
+    components.removeIf(CallQueue.class::isInstance); // Waiting calls are no part of a plan.
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);
     store.onCommit(this::note);

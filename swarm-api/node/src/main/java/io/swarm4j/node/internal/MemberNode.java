@@ -800,8 +800,18 @@ public final class MemberNode implements AutoCloseable {
    * @param limit the longest grace period that a task gets
    */
   public void close(Duration limit) {
+    close(limit, null);
+  }
+
+  /**
+   * Closes the node as {@link #close(Duration)} does.
+   *
+   * @param facade the host of a configured cluster, whose calls go through this node; null if none
+   */
+  public void close(Duration limit, @Nullable Host facade) {
     closed = true;
     endTasks(limit);
+    Stream.of(facade, host).filter(Objects::nonNull).forEach(Host::withdrawCalls);
     ManagerPart part = manager;
     if (part != null) {
       part.handOver();

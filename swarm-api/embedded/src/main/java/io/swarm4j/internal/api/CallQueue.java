@@ -1,0 +1,231 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.JobWrites;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.Transaction;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the waiting calls of jobs in the order in which they reached the leader.
+ *
+ * <p>A waiting call is a <em>ticket</em>: a reserved record in the job's scope with the call's
+ * parameters. Writing a ticket does not change the job, so a follower does not compete with the
+ * leader's own callers for the job's version. When the job has room, this reconciler replaces the
+ * oldest ticket by a run in one revision. It drops a ticket whose time is up or whose job no longer
+ * accepts it. A caller that is still waiting then submits its call again, and gets the reason.
+ *
+ * <p>A new leader restores the order from the revisions of the tickets. On the leader's loop only.
+ */
+public final class CallQueue implements Reconciler {
+  /** The number of tickets from which further callers of a job wait in their own process. */
+  static final int MAX_WAITING = 1_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
+  private static final int LEVEL = 5;
+  private static final String KIND = StoredRecord.RESERVED + "call.";
+
+  private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
+
+  /**
+   * The content of a ticket.
+   *
+   * @param deadline when the caller stops waiting, by the swarm's clock
+   * @param actor on whose behalf the run is started
+   * @param parameters the parameters of the run, which include the id of the call
+   */
+  record Ticket(Instant deadline, String actor, Map<String, String> parameters) {
+    private Payload encode() {
+      List<byte[]> texts = new ArrayList<>(List.of(actor.getBytes(StandardCharsets.UTF_8)));
+      parameters.forEach(
+          (name, value) -> {
+            texts.add(name.getBytes(StandardCharsets.UTF_8));
+            texts.add(value.getBytes(StandardCharsets.UTF_8));
+          });
+      ByteBuffer out =
+          ByteBuffer.allocate(
+              Long.BYTES + texts.stream().mapToInt(text -> Integer.BYTES + text.length).sum());
+      out.putLong(deadline.toEpochMilli());
+      texts.forEach(text -> out.putInt(text.length).put(text));
+      return new Payload(out.array());
+    }
+
+    private static Ticket decode(StoredRecord stored) {
+      ByteBuffer in = ByteBuffer.wrap(stored.value().bytes());
+      Instant deadline = Instant.ofEpochMilli(in.getLong());
+      String actor = readText(in);
+      Map<String, String> parameters = new TreeMap<>();
+      while (in.hasRemaining()) {
+        parameters.put(readText(in), readText(in));
+      }
+      return new Ticket(deadline, actor, parameters);
+    }
+
+    private static String readText(ByteBuffer in) {
+      byte[] bytes = new byte[in.getInt()];
+      in.get(bytes);
+      return new String(bytes, StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Returns whether every manager that may lead the swarm serves tickets. */
+  static boolean isAvailable(State state) {
+    return state.cluster().featureLevel() >= LEVEL;
+  }
+
+  /** Returns the tickets of a job in no particular order. */
+  public static List<StoredRecord> tickets(State state, Service job) {
+    return state.in(job.scope()).records(KIND + job.id());
+  }
+
+  static RecordId ticketId(Service job, String call) {
+    return RecordId.of(job.scope(), KIND + job.id(), call);
+  }
+
+  static void add(Transaction tx, Service job, String call, Ticket ticket) {
+    tx.put(StoredRecord.of(job.scope(), KIND + job.id(), call, ticket.encode()));
+  }
+
+  /**
+   * Returns the change to its job that a new ticket will cause, or null if {@code change} does not
+   * create a ticket. Admission hooks and budgets judge the ticket as that run.
+   */
+  public static @Nullable Change asRun(Transaction tx, Change change) {
+    ServiceId id = change.before() == null ? jobOf(change.latest()) : null;
+    Service job = id == null ? null : tx.service(id);
+    if (job == null) {
+      return null;
+    }
+    JobStatus status =
+        Objects.requireNonNullElse(
+            job.job(), new JobStatus(0, tx.now(), 0, null, List.of(), List.of()));
+    Map<String, String> parameters = Ticket.decode((StoredRecord) change.latest()).parameters();
+    JobRun run =
+        new JobRun(
+            status.iteration() + 1,
+            job.specVersion(),
+            0,
+            null,
+            tx.now(),
+            null,
+            JobRun.State.RUNNING,
+            "running",
+            parameters);
+    return new Change(job, job.withJob(status.adding(run)));
+  }
+
+  private static @Nullable ServiceId jobOf(StoreObject object) {
+    return object instanceof StoredRecord record && record.kind().startsWith(KIND)
+        ? ServiceId.parse(record.kind().substring(KIND.length()))
+        : null;
+  }
+
+  @Override
+  public void begin(Control control, Transaction tx) {
+    for (Service service : tx.services()) {
+      if (service.spec().mode().isJob()) {
+        tickets(tx, service).stream()
+            .sorted(Comparator.comparingLong(ticket -> ticket.meta().version()))
+            .forEach(ticket -> queueOf(service.id()).add(ticket.id()));
+      }
+    }
+    List.copyOf(queues.keySet()).forEach(job -> serve(tx, job));
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    Set<ServiceId> changed = new LinkedHashSet<>();
+    for (Change change : changes) {
+      ServiceId job = jobOf(change.latest());
+      if (job != null) {
+        if (change.after() == null) {
+          queueOf(job).remove(change.id());
+        } else {
+          queueOf(job).add((RecordId) change.id());
+        }
+        changed.add(job);
+      } else if (change.latest() instanceof Service service && queues.containsKey(service.id())) {
+        changed.add(service.id());
+      }
+    }
+    changed.forEach(job -> serve(tx, job));
+  }
+
+  private Set<RecordId> queueOf(ServiceId job) {
+    return queues.computeIfAbsent(job, id -> new LinkedHashSet<>());
+  }
+
+  private void serve(Transaction tx, ServiceId id) {
+    for (Iterator<RecordId> oldest = queueOf(id).iterator(); oldest.hasNext(); oldest.remove()) {
+      StoredRecord stored = tx.record(oldest.next());
+      if (stored == null) {
+        continue;
+      }
+      Service job = tx.service(id);
+      Ticket ticket = Ticket.decode(stored);
+      if (job != null && accepts(job, ticket, tx.now())) {
+        if (!JobWrites.mayStart(job)) {
+          return;
+        }
+        start((StoreTransaction) tx, job, ticket);
+      }
+      tx.delete(stored.id());
+    }
+    queues.remove(id);
+  }
+
+  private static boolean accepts(Service job, Ticket ticket, Instant now) {
+    Map<String, String> given = new TreeMap<>(ticket.parameters());
+    given.remove(JobVariables.CALL);
+    return !job.isRemoved()
+        && job.spec().mode().isJob()
+        && now.isBefore(ticket.deadline())
+        && job.spec().effectiveJob().faults(given).isEmpty();
+  }
+
+  private static void start(StoreTransaction tx, Service job, Ticket ticket) {
+    StoreTransaction.Savepoint before = tx.savepoint();
+    try {
+      JobWrites.start(tx, job, null, ticket.parameters());
+      if (!ticket.actor().isEmpty()) {
+        tx.by(ticket.actor(), before);
+      }
+    } catch (SwarmException tooLarge) {
+      tx.rollback(before); // An exception from a reconciler would cost the whole turn.
+      LOG.warn("job={}: a waiting call cannot start: {}", job.name(), tooLarge.getMessage());
+    }
+  }
+
+  @Override
+  public void end() {
+    queues.clear();
+  }
+}
