@@ -20,13 +20,23 @@ import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.JobRun;
 import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Authored;
@@ -39,9 +49,11 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +64,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A leader and a follower that lags as far behind as possible. The follower receives log entries
@@ -232,6 +245,67 @@ public final class LaggingFollower implements AutoCloseable {
    */
   public void holdWritesAfterTheFirst() {
     holdsFrom = sends.get() + 1;
+  }
+
+  /**
+   * Makes a call, and describes its failure and the leader's state after it. The description has no
+   * ids, versions or times, so that it can be compared with that of another swarm.
+   */
+  public List<String> outcomeOf(Runnable call) {
+    List<String> lines = new ArrayList<>();
+    try {
+      call.run();
+    } catch (SwarmException refused) {
+      lines.add(refused.getClass().getSimpleName());
+    }
+    View view = leading.manager().store().view();
+    for (StoreObject object : view.objects()) {
+      String owned = object.meta().owner() == null ? "" : " (owned)";
+      Stream.ofNullable(describe(object, view))
+          .forEach(line -> lines.add(object.scope() + "/" + line + owned));
+    }
+    Collections.sort(lines);
+    return lines;
+  }
+
+  private static String describe(StoreObject object, View view) {
+    if (object instanceof Service service) {
+      return service.isRemoved()
+          ? null
+          : service.name()
+              + " "
+              + service.spec().task().container().image()
+              + " "
+              + service.spec().mode()
+              + " held="
+              + (service.hold() != null)
+              + (service.job() == null
+                  ? ""
+                  : service.job().runs().stream().map(JobRun::state).toList());
+    } else if (object instanceof StoredRecord record) {
+      return record.isReserved()
+          ? null
+          : record.kind()
+              + " "
+              + record.name()
+              + " "
+              + new String(record.value().bytes(), StandardCharsets.UTF_8);
+    } else if (object instanceof Task task) {
+      return task.isDesiredAlive() ? "task " + view.nameOf(task) : null;
+    } else if (object instanceof Node node) {
+      return node.hostname() + " " + node.spec();
+    } else if (object instanceof Network network) {
+      return network.spec().toString();
+    } else if (object instanceof Secret secret) {
+      return secret.which() + " " + secret.spec().labels();
+    } else if (object instanceof Config config) {
+      return config.which() + " " + config.spec().labels();
+    } else if (object instanceof Scope scope) {
+      return scope.name() + " " + scope.quota() + " removed=" + scope.isRemoved();
+    } else if (object instanceof Cluster cluster) {
+      return cluster.featureLevel() + " " + cluster.spec().taskHistoryLimit();
+    }
+    return object.getClass().getSimpleName();
   }
 
   public void heal() {

@@ -219,7 +219,7 @@ class LaggingFollowerTest {
   }
 
   private long door() {
-    return owners(leader).find("door").orElseThrow().version();
+    return owners(leader).find("door").map(Records.Entry::version).orElse(0L);
   }
 
   private void records() {
@@ -376,6 +376,39 @@ class LaggingFollowerTest {
       time.advance(Duration.ofMinutes(1));
 
       assertThat(managers.sends()).isZero();
+    }
+  }
+
+  @TestFactory
+  Stream<DynamicTest> aLaggingFollowerGivesTheSameResultAsTheLeader() {
+    return rows.stream()
+        .flatMap(
+            row ->
+                Stream.of(false, true)
+                    .map(
+                        undone ->
+                            DynamicTest.dynamicTest(
+                                row.method() + (undone ? " after its undoing" : " repeated"),
+                                () ->
+                                    assertThat(result(row, undone, true))
+                                        .isEqualTo(result(row, undone, false)))));
+  }
+
+  /** Makes a call after changes that the follower has not seen, and describes what came of it. */
+  private List<String> result(Row row, boolean undone, boolean atFollower) throws Exception {
+    time = new VirtualTime(1);
+    try (LaggingFollower fresh = new LaggingFollower(time)) {
+      managers = fresh;
+      leader = fresh.leader;
+      run(row.given());
+      managers.catchUp();
+      run(() -> row.call().accept(leader));
+      if (undone) {
+        managers.catchUp();
+        run(row.undo());
+      }
+      return fresh.outcomeOf(
+          () -> run(() -> row.call().accept(atFollower ? fresh.follower : leader)));
     }
   }
 

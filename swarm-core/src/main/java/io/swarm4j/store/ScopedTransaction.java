@@ -8,7 +8,9 @@ import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
+import io.swarm4j.store.internal.ReadSet;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction that is confined to one scope. The objects that it creates belong to that scope,
@@ -30,6 +32,11 @@ final class ScopedTransaction extends StateReader implements Transaction {
   @Override
   public String confinedTo() {
     return rule.scope();
+  }
+
+  @Override
+  @Nullable ReadSet reads() {
+    return whole.reads();
   }
 
   @Override

@@ -25,6 +25,9 @@ import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.internal.ReadKey;
+import io.swarm4j.store.internal.ReadKey.Query;
+import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.StoredKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,33 @@ import org.jspecify.annotations.Nullable;
  * tables.
  */
 abstract class StateReader implements State {
+  static {
+    ReadSet.grant(new ReadSetAccess());
+  }
+
+  /** Returns the set to which every getter adds its query, or null if reads are not recorded. */
+  abstract @Nullable ReadSet reads();
+
+  final void note(Query query, String kind, String name, @Nullable Id id) {
+    ReadSet reads = reads();
+    if (reads != null) {
+      reads.add(new ReadKey(query, rule().isNone() ? null : rule().scope(), kind, name, id));
+    }
+  }
+
+  private void note(Query query, Id id) {
+    note(query, "", "", id);
+  }
+
+  private void noteAll(StoredKind kind) {
+    note(Query.ALL, kind.name(), "", null);
+  }
+
+  private @Nullable StoreObject named(StoredKind kind, String name) {
+    note(Query.NAMED, kind.name(), name, null);
+    return objectTables().named(rule().scope(), kind, name);
+  }
+
   abstract Confinement rule();
 
   abstract ObjectTables objectTables();
@@ -54,6 +84,7 @@ abstract class StateReader implements State {
   }
 
   private @Nullable StoreObject get(StoredKind kind, Id id) {
+    note(Query.OBJECT, id);
     return rule().own(objectTables().table(kind).get(id));
   }
 
@@ -63,6 +94,7 @@ abstract class StateReader implements State {
    */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // T matches the kind.
   final <T extends StoreObject> List<T> list(StoredKind kind) {
+    noteAll(kind);
     ObjectTables objects = objectTables();
     List<? extends StoreObject> seen =
         switch (kind) {
@@ -85,6 +117,7 @@ abstract class StateReader implements State {
 
   @Override
   public Cluster cluster() {
+    noteAll(StoredKind.CLUSTER);
     return rule().cluster(objectTables().cluster());
   }
 
@@ -145,22 +178,22 @@ abstract class StateReader implements State {
 
   @Override
   public @Nullable Service serviceNamed(String name) {
-    return (Service) objectTables().named(rule().scope(), StoredKind.SERVICE, name);
+    return (Service) named(StoredKind.SERVICE, name);
   }
 
   @Override
   public @Nullable Network networkNamed(String name) {
-    return (Network) objectTables().named(rule().scope(), StoredKind.NETWORK, name);
+    return (Network) named(StoredKind.NETWORK, name);
   }
 
   @Override
   public @Nullable Secret secretNamed(String name) {
-    return (Secret) objectTables().named(rule().scope(), StoredKind.SECRET, name);
+    return (Secret) named(StoredKind.SECRET, name);
   }
 
   @Override
   public @Nullable Config configNamed(String name) {
-    return (Config) objectTables().named(rule().scope(), StoredKind.CONFIG, name);
+    return (Config) named(StoredKind.CONFIG, name);
   }
 
   @Override
@@ -205,36 +238,43 @@ abstract class StateReader implements State {
 
   @Override
   public @Nullable Scope scopeNamed(String name) {
+    note(Query.NAMED, StoredKind.SCOPE.name(), name, null);
     return rule().own(objectTables().scopes().byName().get(name));
   }
 
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
+    noteAll(StoredKind.VOLUME);
     return objectTables().volumes().claimed(rule().scope(), source, slot);
   }
 
   @Override
   public List<StoredRecord> records(String kind) {
+    note(Query.RECORDS, kind, "", null);
     return objectTables().records().of(rule().scope(), kind);
   }
 
   @Override
   public int recordCount() {
+    note(Query.RECORD_TOTALS, "", "", null);
     return objectTables().records().total(rule().scope()).count();
   }
 
   @Override
   public long recordBytes() {
+    note(Query.RECORD_TOTALS, "", "", null);
     return objectTables().records().total(rule().scope()).bytes();
   }
 
   @Override
   public @Nullable Task task(TaskId id) {
+    note(Query.OBJECT, id);
     return rule().own(taskIndex().get(id));
   }
 
   @Override
   public List<Task> tasks() {
+    noteAll(StoredKind.TASK);
     if (!hides()) {
       return taskIndex().all();
     }
@@ -245,26 +285,31 @@ abstract class StateReader implements State {
 
   @Override
   public int taskCount() {
+    noteAll(StoredKind.TASK);
     return hides() ? tasks().size() : taskIndex().size();
   }
 
   @Override
   public List<Task> tasksOf(ServiceId service) {
+    note(Query.TASKS_OF, service);
     return hides(service) ? new ArrayList<>() : taskIndex().of(service);
   }
 
   @Override
   public List<Task> tasksIn(ServiceId service, SlotKey slot) {
+    note(Query.TASKS_OF, service);
     return hides(service) ? new ArrayList<>() : taskIndex().in(service, slot);
   }
 
   @Override
   public List<SlotKey> slotsOf(ServiceId service) {
+    note(Query.TASKS_OF, service);
     return hides(service) ? new ArrayList<>() : taskIndex().slotsOf(service);
   }
 
   @Override
   public List<Task> tasksOn(NodeId node) {
+    note(Query.TASKS_ON, node);
     return hides() ? rule().own(taskIndex().on(node)) : taskIndex().on(node);
   }
 

@@ -15,6 +15,8 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.store.history.Chronicle;
 import io.swarm4j.store.history.Noted;
 import io.swarm4j.store.internal.EntrySize;
+import io.swarm4j.store.internal.ReadKey;
+import io.swarm4j.store.internal.ReadSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +76,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
   private @Nullable Meta lastMeta;
   private boolean deleted;
   private boolean touchedAgain;
+  private @Nullable ReadSet reads;
 
   /**
    * Starts a transaction on top of {@code base}.
@@ -457,6 +460,15 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   @Override
+  @Nullable ReadSet reads() {
+    return reads;
+  }
+
+  void recordInto(@Nullable ReadSet set) {
+    reads = set;
+  }
+
+  @Override
   Confinement rule() {
     return Confinement.NONE;
   }
@@ -478,6 +490,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   /** Returns the ids of the objects that name the given record as their owner. */
   public List<Id> ownedBy(RecordId owner) {
+    note(ReadKey.Query.OWNED_BY, "", "", owner);
     return objects.records().ownedBy(owner);
   }
 

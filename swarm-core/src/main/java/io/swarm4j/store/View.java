@@ -1,9 +1,11 @@
 package io.swarm4j.store;
 
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.StoredKind;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of the swarm's state at one revision. {@code Swarm.view()} returns the
@@ -32,15 +34,22 @@ public final class View extends StateReader implements State {
   private final Tables tables;
   private final Confinement rule;
   private final View whole;
+  private final @Nullable ReadSet reads;
 
   View(Tables tables) {
+    this(tables, null);
+  }
+
+  View(Tables tables, @Nullable ReadSet reads) {
     this.tables = tables;
+    this.reads = reads;
     this.rule = Confinement.NONE;
     this.whole = this;
   }
 
   private View(View whole, Confinement rule) {
     this.tables = whole.tables;
+    this.reads = whole.reads;
     this.rule = rule;
     this.whole = whole;
   }
@@ -56,6 +65,11 @@ public final class View extends StateReader implements State {
   @Override
   public String confinedTo() {
     return rule.scope();
+  }
+
+  @Override
+  @Nullable ReadSet reads() {
+    return reads;
   }
 
   @Override

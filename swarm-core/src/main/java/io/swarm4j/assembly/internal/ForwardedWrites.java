@@ -26,32 +26,27 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits the writes that followers forward to the leader, under optimistic concurrency control.
+ * The leader's optimistic concurrency check for forwarded writes: commits what a request did on a
+ * follower if it would do the same here.
  *
- * <p>A follower runs a request on its own replica and sends the resulting writes. The objects that
- * the request writes must still have the versions that the follower saw. The leader does not know
- * which other objects the request has read, so it applies these rules:
+ * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
+ * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
+ * re-specified since in its scope ({@link ConflictTracker}): progress of tasks, nodes and roll-outs
+ * does not matter. Else a change of one object is judged on the newest state (readmission), so that
+ * a client that writes through this manager without pause does not keep others from it. That is so
+ * unless something has changed that the request may have left unwritten only because it was stale,
+ * such as another service of its stack. With any other request, or if that judgement is no, the
+ * other manager catches up and runs the request again.
  *
- * <ol>
- *   <li>The writes are accepted if no user-specified data has changed in their scopes since the
- *       request ran (see {@link ConflictTracker}). Changes of tasks, and of the status of nodes and
- *       roll-outs, are ignored.
- *   <li>Otherwise, a write of a single object is validated again on the current state, which is
- *       called readmission. This prevents a client that writes continuously through the leader from
- *       starving the followers. Readmission is not possible if a related object, such as another
- *       service of the same stack, has changed, because the request might have written that object
- *       too on the current state.
- *   <li>In all other cases the write is rejected. The follower then catches up and runs the request
- *       again.
- * </ol>
+ * <p>A transaction of a user states what it has read, and just that is checked. So records do not
+ * count as specified, and transactions that are independent of each other do not conflict.
  *
- * <p>A user transaction lists its reads as {@link Premise}s, and the leader checks those instead.
- * Records therefore do not count as user-specified data, and independent transactions do not
- * conflict.
+ * <p>The store records every query that a request makes on the follower. The write carries them as
+ * {@link ValidatedRead}s, and is refused if one of them has another answer here. That covers what
+ * no API method states, such as the owner of an object and the dependents of a removed record.
  *
- * <p>A request that is sent again, because the response was lost or late, has the same outcome as
- * the first time. This class holds the conflict trackers and the ids of recently rejected requests,
- * and is confined to the leader's loop.
+ * <p>A request that arrives again, because its answer was lost or late, gets the same answer. On
+ * the leader's loop only.
  */
 final class ForwardedWrites implements Reconciler {
   /** Tracks changes of user-specified data, such as the spec of a service or node. */
@@ -91,6 +86,7 @@ final class ForwardedWrites implements Reconciler {
     if (refused.contains(request.number())
         || RequestReceipts.horizon(tx) > request.base() // It may repeat a write without a receipt.
         || !writesWhatItRead(tx, request)
+        || !ValidatedRead.hold(request.reads(), (StoreTransaction) tx)
         || overlooksRuns(tx, request)
         || !(premises == null
             ? applyRequest(tx, request)
@@ -151,6 +147,9 @@ final class ForwardedWrites implements Reconciler {
     StoreTransaction.Savepoint before = tx.savepoint();
     request.changes().deletes().forEach(tx::delete); // A user transaction deletes only records.
     for (StoreObject made : request.changes().puts()) {
+      if (made instanceof StoredRecord && isCreatedAgain(tx.object(made.id()), made)) {
+        tx.delete(made.id()); // Otherwise the new record would inherit the old record's owner.
+      }
       boolean judged = sameState || (sameSpecs && !(made instanceof StoredRecord));
       if (!judged && !readmission.test(tx, made)) {
         tx.rollback(before);
@@ -159,6 +158,13 @@ final class ForwardedWrites implements Reconciler {
       tx.put(made);
     }
     return true;
+  }
+
+  /** Returns whether a transaction has removed a record and then created one of the same name. */
+  private static boolean isCreatedAgain(@Nullable StoreObject present, StoreObject made) {
+    return present != null
+        && (!present.meta().createdAt().equals(made.meta().createdAt())
+            || (present.meta().owner() != null && made.meta().owner() == null));
   }
 
   private static boolean overlooksRuns(Transaction tx, Write request) {

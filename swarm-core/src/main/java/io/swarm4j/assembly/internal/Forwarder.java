@@ -17,6 +17,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.store.internal.Provisional;
+import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarder implements AutoCloseable {
   /** The interval at which a waiting request checks whether the local replica has caught up. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+
+  /** A request with more reads passes the read barrier instead of sending them all. */
+  private static final int MAX_READS = 10_000;
 
   private final Manager manager;
   private final InstantSource clock;
@@ -142,6 +146,9 @@ public final class Forwarder implements AutoCloseable {
      * confirmed before the request began.
      */
     private boolean current;
+
+    /** Whether this manager has the state on which a leader refused one of the request's writes. */
+    private boolean caughtUpWithRefusal;
 
     private CompletableFuture<?> call = CompletableFuture.completedFuture(null);
 
@@ -284,10 +291,11 @@ public final class Forwarder implements AutoCloseable {
     private void runAsFollower() {
       View view = manager.store().view();
       StoreTransaction tx = new StoreTransaction(view, clock.instant(), Integer.MAX_VALUE);
+      ReadSet reads = new ReadSet();
       T value;
       List<Change> changes;
       try {
-        value = runOnce(tx);
+        value = reads.record(tx, () -> runOnce(tx));
         changes = tx.netChanges();
         EntrySize.check(changes); // The leader could not receive a larger entry.
       } catch (RuntimeException | Error refused) {
@@ -296,8 +304,18 @@ public final class Forwarder implements AutoCloseable {
       }
       if (changes.isEmpty()) {
         confirmRead(() -> result.complete(value), this::run);
+        return;
+      }
+      boolean mayLag = !current && !caughtUpWithRefusal;
+      List<ValidatedRead> validated = ValidatedRead.of(reads, view, changes, mayLag);
+      if (mayLag && validated.size() > MAX_READS) {
+        confirmRead(this::run, this::run);
       } else {
-        send(write(view, tx, changes, context.actor(), chance.nextLong()).stating(value), value);
+        send(
+            write(view, tx, changes, context.actor(), chance.nextLong())
+                .stating(value)
+                .reading(validated),
+            value);
       }
     }
 
@@ -347,6 +365,7 @@ public final class Forwarder implements AutoCloseable {
             }
             Long revision = outcome.committed();
             if (revision == null) {
+              caughtUpWithRefusal = true;
               whenAt(outcome.newest(), this::run, () -> fail(lagging()));
             } else {
               open.remove(this);

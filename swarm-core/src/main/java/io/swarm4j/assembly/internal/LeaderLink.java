@@ -16,20 +16,37 @@ public interface LeaderLink {
   CompletableFuture<Outcome> send(Write write, Duration limit);
 
   /**
-   * The writes that a request produced on a follower's replica of the state.
+   * What a request did to a follower's copy of the state.
    *
-   * @param base the revision of the state on which the request ran
-   * @param expected the version of the replaced object for each put and then for each delete, or 0
-   *     if the object did not exist
-   * @param number the id of the write, which stays the same when the write is sent again
-   * @param premises everything that a user transaction has read, or null for other requests
+   * @param base revision of the state that it was run on
+   * @param expected for each put and delete in that order, the version of the object that it
+   *     replaces; 0 for none
+   * @param number identifies it; the same when it is sent again
+   * @param premises all that a transaction has read; null for another request
+   * @param reads what the request has read from the follower's replica; empty from a manager of
+   *     0.4.0
    */
   record Write(
       long base,
       LogEntry changes,
       List<Long> expected,
       long number,
-      @Nullable List<Premise> premises) {
+      @Nullable List<Premise> premises,
+      List<ValidatedRead> reads) {
+
+    public Write(
+        long base,
+        LogEntry changes,
+        List<Long> expected,
+        long number,
+        @Nullable List<Premise> premises) {
+      this(base, changes, expected, number, premises, List.of());
+    }
+
+    Write reading(List<ValidatedRead> validated) {
+      return new Write(base, changes, expected, number, premises, validated);
+    }
+
     public Write(long base, LogEntry changes, List<Long> expected, long number) {
       this(base, changes, expected, number, null);
     }
@@ -40,7 +57,7 @@ public interface LeaderLink {
      */
     Write stating(@Nullable Object result) {
       return result instanceof Premise.Stated stated
-          ? new Write(base, changes, expected, number, stated.premises())
+          ? new Write(base, changes, expected, number, stated.premises(), reads)
           : this;
     }
 

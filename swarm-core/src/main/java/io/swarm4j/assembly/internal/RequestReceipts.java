@@ -8,8 +8,11 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ReadSet;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The replicated state that makes a retried request take effect at most once.
@@ -66,7 +69,11 @@ public final class RequestReceipts {
 
   /** Returns the highest revision whose receipt has been deleted, or 0 if there is none. */
   static long horizon(State state) {
-    StoredRecord horizon = Confinement.whole(state).record(HORIZON.id());
+    Supplier<Optional<StoredRecord>> read =
+        () -> Optional.ofNullable(Confinement.whole(state).record(HORIZON.id()));
+    // The leader compares its own horizon with the base of every forwarded write.
+    StoredRecord horizon =
+        (state instanceof Transaction tx ? ReadSet.unrecorded(tx, read) : read.get()).orElse(null);
     return horizon == null ? 0 : ByteBuffer.wrap(horizon.value().bytes()).getLong();
   }
 

@@ -17,6 +17,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ReadSet;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +122,10 @@ public final class CallQueue implements Reconciler {
    */
   public static @Nullable Change asRun(Transaction tx, Change change) {
     ServiceId id = change.before() == null ? jobOf(change.latest()) : null;
-    Service job = id == null ? null : tx.service(id);
+    if (id == null) {
+      return null;
+    }
+    Service job = ReadSet.unrecorded(tx, () -> Optional.ofNullable(tx.service(id))).orElse(null);
     if (job == null) {
       return null;
     }

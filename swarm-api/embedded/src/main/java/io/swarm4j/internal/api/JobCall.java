@@ -26,6 +26,7 @@ import io.swarm4j.orchestrator.JobWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
@@ -183,7 +184,9 @@ final class JobCall {
                 commit -> check(commit.after()),
                 gap -> checkAfterGap());
       }
-      host.admit(context.renewed(), tx -> submit(tx, current)) // The call has a timeout of its own.
+      // The queue judges a ticket again when its turn comes, so the request's reads need no
+      // validation. The context is renewed because the call has a timeout of its own.
+      host.admit(context.renewed(), tx -> ReadSet.unrecorded(tx, () -> submit(tx, current)))
           .whenComplete(
               (hindrance, failure) -> loop.execute(() -> answered(current, hindrance, failure)));
     } catch (RuntimeException failure) {

@@ -152,6 +152,11 @@ final class Draft {
     context = named.isEmpty() ? context : context.as(named);
   }
 
+  /** Makes the version of an object a premise, which a leader of an earlier version checks too. */
+  void restsOn(Premise.Key object) {
+    targets.add(object);
+  }
+
   private void writesIn(String scope) {
     if (!scope.isEmpty()) {
       targets.add(new Premise.Key(Premise.Type.SCOPE, "", "", scope));

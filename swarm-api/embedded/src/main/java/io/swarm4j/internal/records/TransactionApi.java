@@ -28,6 +28,7 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ReadSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -101,7 +102,8 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
           requireLive(tx, key.scope(), records.host().scopeId());
           StoredRecord present = tx.record(record.id());
           if (always || present == null || !present.value().equals(record.value())) {
-            RecordLimits.check(tx, record);
+            ReadSet.unrecorded(tx, () -> RecordLimits.check(tx, record)); // See Readmission.
+
             tx.put(record);
           }
         });
@@ -321,6 +323,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
       RecordsApi<?> kind = RecordsApi.of(host, records);
       Premise.Key owner = kind.key(name);
       draft.content().add("owned by " + owner);
+      draft.restsOn(owner);
       draft.amend(key, (tx, ids, pins) -> adopt(tx, key, owner));
     };
   }

@@ -21,7 +21,12 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
   public CompletableFuture<LeaderLink.Outcome> send(Write write, Duration limit) {
     WriteRequest request =
         new WriteRequest(
-            write.base(), write.changes(), write.expected(), write.number(), write.premises());
+            write.base(),
+            write.changes(),
+            write.expected(),
+            write.number(),
+            write.premises(),
+            write.reads());
     CompletionStage<WriteOutcome> call = calls.call(NodeProtocol.WRITE, request, limit);
     CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
     call.whenComplete(

@@ -96,7 +96,8 @@ public record ManagerRpcService(
             request.changes(),
             request.expected(),
             request.number(),
-            request.premises());
+            request.premises(),
+            Objects.requireNonNullElse(request.reads(), List.of()));
     return early
         .decided()
         .thenCompose(

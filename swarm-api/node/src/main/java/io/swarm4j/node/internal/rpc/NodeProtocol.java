@@ -5,6 +5,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.assembly.internal.Premise;
+import io.swarm4j.assembly.internal.ValidatedRead;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.internal.Guests;
@@ -317,24 +318,24 @@ public final class NodeProtocol {
   }
 
   /**
-   * The changes that a follower has computed by running a request on its own replica, which it asks
-   * the leader to commit.
+   * What a request did to the state that another manager has.
    *
-   * @param base the revision of the state on which the request ran
-   * @param changes the resulting changes, as a log entry with the revision {@code base + 1}
-   * @param expected for each put and then each delete, the version of the object that it replaces,
-   *     or 0 if there was none
-   * @param number the unique number of the request, which stays the same when the request is sent
-   *     again
-   * @param premises the objects and versions that a user's transaction has read, or null for any
-   *     other request
+   * @param base revision of the state that it was run on
+   * @param changes what it became, its revision being {@code base + 1}
+   * @param expected for each put and delete in that order, the version of the object that it
+   *     replaces; 0 for none
+   * @param number tells it from all other requests; the same when it is sent again
+   * @param premises all that a transaction has read; null for another request
+   * @param reads what the request has read; an earlier version sends none, and skips them as a
+   *     leader
    */
   public record WriteRequest(
       long base,
       LogEntry changes,
       List<Long> expected,
       long number,
-      @SinceLevel(3) @Nullable List<Premise> premises) {}
+      @SinceLevel(3) @Nullable List<Premise> premises,
+      @SinceLevel(5) @Nullable List<ValidatedRead> reads) {}
 
   /**
    * The leader's response to a {@link WriteRequest}.

@@ -1,0 +1,46 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.model.Id;
+import io.swarm4j.model.SinceLevel;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ReadKey;
+import io.swarm4j.store.internal.ReadSet;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A query that a request made on a follower, with a digest of the answer. The leader commits the
+ * request's write only if it gets the same digest.
+ */
+@SinceLevel(5)
+public record ValidatedRead(ReadKey key, long digest) {
+  /**
+   * Returns the reads that the leader has to validate.
+   *
+   * <p>If the replica may lag, these are all reads. If it has caught up since the call began, they
+   * are the reads of records and their dependents. {@link ForwardedWrites} validates specs in
+   * either case. That leaves out only the progress of tasks, nodes and roll-outs during the call,
+   * which a busy swarm changes faster than any follower could repeat its request.
+   *
+   * @param base the state on which the request ran
+   * @param changes what the request wrote; the leader compares the versions of these objects anyway
+   */
+  static List<ValidatedRead> of(ReadSet reads, View base, List<Change> changes, boolean mayLag) {
+    Set<Id> written = changes.stream().map(Change::id).collect(Collectors.toSet());
+    StoreTransaction before = new StoreTransaction(base, Instant.EPOCH, Integer.MAX_VALUE);
+    return reads.keys().stream()
+        .filter(key -> mayLag || key.isAboutRecords())
+        .filter(key -> key.query() != ReadKey.Query.OBJECT || !written.contains(key.id()))
+        .map(key -> new ValidatedRead(key, key.digestIn(before)))
+        .toList();
+  }
+
+  /** Returns whether every query has the same answer in {@code tx}. */
+  static boolean hold(List<ValidatedRead> reads, StoreTransaction tx) {
+    return reads.stream().allMatch(read -> read.key.digestIn(tx) == read.digest);
+  }
+}

@@ -1,0 +1,92 @@
+package io.swarm4j.store.internal;
+
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the queries that a request or an admission hook makes of the state.
+ *
+ * <p>The store's getters add the queries themselves, so the code that reads cannot forget one. The
+ * set holds only {@linkplain ReadKey keys}. A validator repeats each query on the state that the
+ * reader started from and on the state at the commit, and compares the answers. Views and
+ * transactions without a set, such as those of the control loop, pay one null check for each read.
+ * Thread-safe.
+ */
+public final class ReadSet {
+  private static volatile @Nullable Access access;
+
+  private final Set<ReadKey> keys = new LinkedHashSet<>();
+
+  /** Gives this package access to the store's classes without adding to their public API. */
+  public interface Access {
+    View recording(View view, ReadSet reads);
+
+    /**
+     * Makes {@code tx} record into {@code reads}, or stop if that is null. Returns the former set.
+     */
+    @Nullable ReadSet swap(Transaction tx, @Nullable ReadSet reads);
+
+    List<StoreObject> list(State state, StoredKind kind);
+  }
+
+  /** Called once by the store, before the first view exists. */
+  public static void grant(Access toStore) {
+    access = toStore;
+  }
+
+  static Access access() {
+    return Objects.requireNonNull(access, "no state exists yet");
+  }
+
+  /** Returns a view of the same state with all scopes that adds its queries to this set. */
+  public View recording(View view) {
+    return access().recording(view, this);
+  }
+
+  /** Runs {@code reader}, and adds the queries that it makes of {@code tx} to this set. */
+  public <T> T record(Transaction tx, Supplier<T> reader) {
+    return with(tx, this, reader);
+  }
+
+  /** Runs {@code reader} without recording. Only for a check that the leader repeats by itself. */
+  public static <T> T unrecorded(Transaction tx, Supplier<T> reader) {
+    return with(tx, null, reader);
+  }
+
+  /** Runs {@code check} without recording. Only for a check that the leader repeats by itself. */
+  public static void unrecorded(Transaction tx, Runnable check) {
+    with(
+        tx,
+        null,
+        () -> {
+          check.run();
+          return true;
+        });
+  }
+
+  private static <T> T with(Transaction tx, @Nullable ReadSet reads, Supplier<T> reader) {
+    ReadSet former = access().swap(tx, reads);
+    try {
+      return reader.get();
+    } finally {
+      access().swap(tx, former);
+    }
+  }
+
+  public synchronized void add(ReadKey key) {
+    keys.add(key);
+  }
+
+  /** Returns the queries so far, in the order of their first use. */
+  public synchronized List<ReadKey> keys() {
+    return List.copyOf(keys);
+  }
+}
