@@ -72,6 +72,17 @@ public final class ReadSet {
         });
   }
 
+  /**
+   * Adds queries that were made elsewhere for a request to the set of {@code tx}, if it has one.
+   */
+  public static void addTo(Transaction tx, List<ReadKey> keys) {
+    ReadSet reads = access().swap(tx, null);
+    access().swap(tx, reads);
+    if (reads != null) {
+      keys.forEach(reads::add);
+    }
+  }
+
   private static <T> T with(Transaction tx, @Nullable ReadSet reads, Supplier<T> reader) {
     ReadSet former = access().swap(tx, reads);
     try {

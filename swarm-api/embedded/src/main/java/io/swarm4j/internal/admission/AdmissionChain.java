@@ -23,8 +23,11 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ReadKey;
+import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The chain keeps the reviews in progress and recent results of writes forwarded by followers.
  * This class is thread-safe.
+ *
+ * <p>A verdict counts only for the state that the links have read ({@link VerdictBasis}). The run
+ * that commits checks this in its own transaction, and otherwise has the request reviewed again.
  */
 public final class AdmissionChain implements AutoCloseable {
   /**
@@ -57,7 +63,15 @@ public final class AdmissionChain implements AutoCloseable {
    */
   private static final int MAX_REVIEWS = 200;
 
+  /**
+   * The number of reviews whose verdicts any change invalidates. Later verdicts survive the
+   * progress of tasks, nodes and roll-outs, which a busy swarm changes faster than a hook can
+   * answer.
+   */
+  private static final int STRICT_REVIEWS = 2;
+
   private final AdmissionHooks links;
+  private final ReviewTurns turns;
   private final NetworkAccess planes;
   private final Loop timers;
   private final Time time;
@@ -77,7 +91,10 @@ public final class AdmissionChain implements AutoCloseable {
    * The hooks' verdicts on forwarded writes. If a write becomes stale during its review and the
    * follower retries it, the verdict is reused.
    */
-  private final Map<Proposal, Proposal> ofFollowers = new ConcurrentHashMap<>();
+  private final Map<Proposal, Verdict> ofFollowers = new ConcurrentHashMap<>();
+
+  /** A proposal as the hooks have left it, and the state on which they have decided. */
+  private record Verdict(Proposal admitted, VerdictBasis basis) {}
 
   /** Runs a request in a transaction, and discards the request's writes if it throws. */
   public interface Runner<T, R> extends Function<Function<Transaction, T>, CompletionStage<R>> {}
@@ -87,6 +104,7 @@ public final class AdmissionChain implements AutoCloseable {
     this.links = new AdmissionHooks(options.admission(), options.time(), thread, timers);
     this.planes = planes;
     this.timers = timers;
+    this.turns = new ReviewTurns(timers);
     this.time = options.time();
     this.volumes = options.placement().volumes();
     this.bytes =
@@ -124,10 +142,11 @@ public final class AdmissionChain implements AutoCloseable {
       RequestContext context,
       Function<Transaction, T> request,
       Function<Function<Transaction, T>, P> planner) {
-    return submit(
-        context,
-        request,
-        each -> CompletableFuture.supplyAsync(() -> planner.apply(each), Runnable::run));
+    Runner<T, P> runner =
+        each -> CompletableFuture.supplyAsync(() -> planner.apply(each), Runnable::run);
+    return links.isEmpty()
+        ? submit(context, request, runner)
+        : new Passage<>(context, request, runner, new ConcurrentHashMap<>()).plan();
   }
 
   /**
@@ -191,8 +210,13 @@ public final class AdmissionChain implements AutoCloseable {
     int start = whole.size();
     T result = request.get();
     List<Change> changes = AdmissionRun.changesSince(whole, start);
-    ScopeQuotas.check(whole, changes);
-    bytes.check(whole, changes);
+    // The leader repeats these checks for a forwarded write.
+    ReadSet.unrecorded(
+        whole,
+        () -> {
+          ScopeQuotas.check(whole, changes);
+          bytes.check(whole, changes);
+        });
     return result;
   }
 
@@ -227,43 +251,104 @@ public final class AdmissionChain implements AutoCloseable {
     private final RequestContext context;
     private final Function<Transaction, T> request;
     private final Runner<T, R> runner;
-    private final Map<Proposal, Proposal> verdicts;
+    private final Map<Proposal, Verdict> verdicts;
     private final Set<Proposal> reviewed = ConcurrentHashMap.newKeySet();
+
+    /** Built-in links answer within the transaction that commits, so their reads are current. */
+    private volatile boolean validates = !links.areBuiltIn();
+
+    private volatile boolean hasTurn;
+    private volatile boolean hasRead;
+
+    // These two describe the latest run.
+    private volatile View before = View.EMPTY;
+    private volatile boolean outdated;
 
     Passage(
         RequestContext context,
         Function<Transaction, T> request,
         Runner<T, R> runner,
-        Map<Proposal, Proposal> verdicts) {
+        Map<Proposal, Verdict> verdicts) {
       this.context = context;
       this.request = request;
       this.runner = runner;
       this.verdicts = verdicts;
     }
 
+    /** Runs a request that commits nothing, and therefore needs no validation. */
+    CompletionStage<R> plan() {
+      validates = false;
+      return run(0);
+    }
+
     CompletionStage<R> run(int reviews) {
       return runner
-          .apply(tx -> withinQuotas(tx, () -> in(tx)))
+          .apply(tx -> withinQuotas(tx, () -> in(tx, reviews > STRICT_REVIEWS)))
           .exceptionallyCompose(
               failure ->
                   Waiting.cause(failure) instanceof AdmissionRun.Pending pending
-                      ? decide(pending, reviews).thenCompose(decided -> run(reviews + 1))
+                      ? reviewAndRun(pending, reviews)
                       : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletionStage<R> reviewAndRun(AdmissionRun.Pending pending, int reviews) {
+      if (outdated && !hasTurn) {
+        return runInTurn(reviews);
+      }
+      // A request that passed beside the turns could invalidate every review of the one in its
+      // turn.
+      return decide(pending, reviews)
+          .thenCompose(
+              decided ->
+                  hasRead && !hasTurn && turns.isTaken()
+                      ? runInTurn(reviews + 1)
+                      : run(reviews + 1));
+    }
+
+    private CompletionStage<R> runInTurn(int reviews) {
+      hasTurn = true;
+      return turns.inTurn(() -> run(reviews));
+    }
+
+    /** Returns a lookup of the verdicts that still hold in {@code state}. */
+    private Function<Proposal, @Nullable Proposal> verdictsIn(
+        Transaction tx, View state, boolean specsOnly) {
+      IdentityHashMap<VerdictBasis, Boolean> checked = new IdentityHashMap<>();
+      return proposal -> {
+        Verdict verdict = verdicts.get(proposal);
+        if (verdict == null) {
+          return null;
+        }
+        boolean holds =
+            checked.computeIfAbsent(
+                verdict.basis(),
+                basis -> {
+                  ReadSet.addTo(tx, basis.reads()); // A follower's write rests on them too.
+                  return basis.holdsIn(state, specsOnly);
+                });
+        if (!holds) {
+          outdated = true;
+        }
+        return holds ? verdict.admitted() : null;
+      };
     }
 
     /**
      * Runs the request in a transaction. If all hooks are built in, they are called synchronously
      * within this transaction, so that requests keep their order.
      */
-    private T in(Transaction tx) {
+    private T in(Transaction tx, boolean specsOnly) {
       StoreTransaction whole = AdmissionRun.whole(tx);
-      StoreTransaction.Savepoint start = links.areBuiltIn() ? whole.savepoint() : null;
+      StoreTransaction.Savepoint start = whole.savepoint();
+      before = start.state();
+      outdated = false;
       for (int reviews = 0; ; reviews++) {
         try {
-          return new AdmissionRun(context.actor(), verdicts, !links.areBuiltIn())
+          return new AdmissionRun(
+                  context.actor(), verdictsIn(whole, start.state(), specsOnly), !links.areBuiltIn())
               .run(whole, () -> request.apply(tx), AdmissionChain.this::recheck);
         } catch (AdmissionRun.Pending pending) {
-          if (start == null) {
+          if (!links.areBuiltIn()) {
             throw pending;
           }
           whole.rollback(start);
@@ -280,12 +365,18 @@ public final class AdmissionChain implements AutoCloseable {
                 ConflictException.Kind.OUT_OF_SEQUENCE,
                 asked.get(0) + " changed each time that it was admitted; try again"));
       }
-      return review(asked, pending.state)
+      View reviewedOn = before;
+      ReadSet reads = new ReadSet();
+      return review(asked, validates ? reads.recording(pending.state) : pending.state)
           .thenAccept(
               left -> {
+                List<ReadKey> keys = reads.keys();
+                hasRead = !keys.isEmpty();
+                VerdictBasis basis =
+                    hasRead ? new VerdictBasis(reviewedOn, keys) : VerdictBasis.NONE;
                 reviewed.addAll(asked);
                 for (int i = 0; i < asked.size(); i++) {
-                  verdicts.put(asked.get(i), left.get(i));
+                  verdicts.put(asked.get(i), new Verdict(left.get(i), basis));
                 }
               });
     }
@@ -310,6 +401,7 @@ public final class AdmissionChain implements AutoCloseable {
   /** Fails all requests that are waiting for an admission hook, and stops the hooks' threads. */
   @Override
   public void close() {
+    turns.failAll(new UnavailableException(Host.CLOSED));
     waiting.forEach(Runnable::run);
     links.close();
   }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public final class AdmissionRun {
 
   private final String caller;
   private final boolean ofRecords;
-  private final Map<Proposal, Proposal> verdicts;
+  private final Function<Proposal, @Nullable Proposal> verdicts;
   private final Set<Proposal> open = new LinkedHashSet<>();
 
   /**
@@ -73,7 +74,7 @@ public final class AdmissionRun {
    *
    * @param ofRecords whether the hooks must also review changes to users' stored records
    */
-  AdmissionRun(String caller, Map<Proposal, Proposal> verdicts, boolean ofRecords) {
+  AdmissionRun(String caller, Function<Proposal, @Nullable Proposal> verdicts, boolean ofRecords) {
     this.ofRecords = ofRecords;
     this.caller = caller;
     this.verdicts = verdicts;
@@ -90,7 +91,7 @@ public final class AdmissionRun {
     }
     Object before = present == null ? null : present.spec();
     Proposal verdict =
-        review.verdicts.get(
+        review.verdicts.apply(
             new Proposal(
                 review.caller,
                 state.confinedTo(),
@@ -118,7 +119,7 @@ public final class AdmissionRun {
     if (review == null || asked.equals(stored)) {
       return asked.equals(stored);
     }
-    Proposal verdict = review.verdicts.get(asked);
+    Proposal verdict = review.verdicts.apply(asked);
     if (verdict == null) {
       review.open.add(asked);
       // The result is irrelevant, because this run is discarded and repeated after the review.
@@ -148,7 +149,7 @@ public final class AdmissionRun {
         continue;
       }
       for (Proposal proposal : Proposal.of(caller, change)) {
-        Proposal verdict = taken.contains(proposal) ? proposal : verdicts.get(proposal);
+        Proposal verdict = taken.contains(proposal) ? proposal : verdicts.apply(proposal);
         if (verdict == null) {
           open.add(proposal);
         } else if (!verdict.equals(proposal)) {

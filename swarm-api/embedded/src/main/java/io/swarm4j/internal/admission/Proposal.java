@@ -122,6 +122,14 @@ record Proposal(
         && command.actor().equals(asked.actor());
   }
 
+  /**
+   * Returns a value that changes only when a user changes the object; null for tasks and the like.
+   */
+  static @Nullable Object specifiedPart(StoreObject object) {
+    Specified specified = Specified.of(object);
+    return specified == null ? null : List.of(object.id(), specified);
+  }
+
   Proposal with(Object changed) {
     return new Proposal(caller, scope, kind, name, before, changed);
   }

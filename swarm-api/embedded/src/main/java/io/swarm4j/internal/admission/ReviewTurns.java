@@ -1,0 +1,63 @@
+package io.swarm4j.internal.admission;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Lets requests whose reviews invalidate each other take turns, in the order of their arrival.
+ *
+ * <p>Without turns, only one of {@code n} such requests would pass in each round of reviews, and a
+ * request could lose every round. Thread-safe.
+ */
+final class ReviewTurns {
+  private final Executor executor;
+
+  /** The first element belongs to the request whose turn it is. */
+  private final ArrayDeque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
+
+  /** Starts the next turn on {@code executor}, so that a long queue does not fill the stack. */
+  ReviewTurns(Executor executor) {
+    this.executor = executor;
+  }
+
+  synchronized boolean isTaken() {
+    return !queue.isEmpty();
+  }
+
+  /** Runs {@code work} after the work of all earlier callers has completed. */
+  <R> CompletionStage<R> inTurn(Supplier<CompletionStage<R>> work) {
+    CompletableFuture<Boolean> turn = new CompletableFuture<>();
+    synchronized (this) {
+      if (queue.isEmpty()) {
+        turn.complete(true);
+      }
+      queue.add(turn);
+    }
+    return turn.thenCompose(begun -> work.get()).whenComplete((result, failure) -> leave());
+  }
+
+  private void leave() {
+    CompletableFuture<Boolean> next;
+    synchronized (this) {
+      queue.poll();
+      next = queue.peek();
+    }
+    if (next != null) {
+      executor.execute(() -> next.complete(true));
+    }
+  }
+
+  /** Fails the requests that wait for their turn. */
+  void failAll(RuntimeException reason) {
+    List<CompletableFuture<Boolean>> waiting;
+    synchronized (this) {
+      waiting = List.copyOf(queue);
+      queue.clear();
+    }
+    waiting.forEach(turn -> turn.completeExceptionally(reason));
+  }
+}

@@ -1,0 +1,52 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ReadKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the admission hooks have read during one review. Their verdicts count only while it is
+ * unchanged.
+ *
+ * <p>Hooks see the state after the request, but each run of a request draws new ids and versions.
+ * So the queries are compared on the states before the request, and {@link Proposal} compares what
+ * the request itself does.
+ *
+ * @param before the state on which the reviewed run of the request began
+ */
+record VerdictBasis(View before, List<ReadKey> reads) {
+  /** The basis of a verdict that holds in every state. */
+  static final VerdictBasis NONE = new VerdictBasis(View.EMPTY, List.of());
+
+  /**
+   * Returns whether the hooks would read the same in {@code now}.
+   *
+   * @param specsOnly whether to compare only what users specify, and to ignore the progress of
+   *     tasks, nodes and roll-outs
+   */
+  boolean holdsIn(View now, boolean specsOnly) {
+    StoreTransaction earlier = new StoreTransaction(before, Instant.EPOCH, Integer.MAX_VALUE);
+    StoreTransaction later = new StoreTransaction(now, Instant.EPOCH, Integer.MAX_VALUE);
+    for (ReadKey key : reads) {
+      List<?> was = key.answerIn(earlier);
+      List<?> is = key.answerIn(later);
+      if (!was.equals(is) && !(specsOnly && specified(was).equals(specified(is)))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static List<?> specified(List<?> answer) {
+    return answer.stream()
+        .flatMap(
+            each ->
+                Stream.ofNullable(
+                    each instanceof StoreObject object ? Proposal.specifiedPart(object) : each))
+        .toList();
+  }
+}
