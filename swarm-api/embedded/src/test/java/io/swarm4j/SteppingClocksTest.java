@@ -11,14 +11,20 @@ import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.RestartPolicy;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.sim.SimulatedImage;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +107,55 @@ class SteppingClocksTest {
     }
 
     assertThat(dues()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"m1, 3600", "m2, 3600", "m1, 25", "m2, 25", "m1, -3600", "m2, -3600"})
+  void oneWrongClockMakesNoRunEarlyOrDoubleWhileAManagerIsDown(String wrong, int seconds) {
+    start(3);
+    schedule("*/10 * * * * *");
+    List<Instant> started = new ArrayList<>();
+    List<Instant> early = new ArrayList<>();
+    sim.swarm()
+        .watch(
+            sim.swarm().view().revision(),
+            change -> change.after() instanceof Service,
+            new ChangeFeed.Listener() {
+              private int last;
+
+              @Override
+              public void changed(Commit commit, List<Change> changes) {
+                JobRun run = commit.after().serviceNamed("job").job().latest();
+                if (run != null && run.iteration() > last) {
+                  last = run.iteration();
+                  started.add(run.due());
+                  Stream.of(run.due()).filter(now().plusSeconds(1)::isBefore).forEach(early::add);
+                }
+              }
+
+              @Override
+              public void lost(long revision) {
+                throw new AssertionError("the watch has missed commits");
+              }
+            });
+    sim.cluster().kill("m3");
+    sim.pass(ofMinutes(1));
+    sim.cluster().skewClock(wrong, ofSeconds(seconds));
+
+    for (int i = 0; i < 5; i++) {
+      List.of("m1", "m2").forEach(sim.cluster()::kill);
+      List.of("m1", "m2").forEach(sim.cluster()::powerOn);
+      sim.pass(ofSeconds(40));
+    }
+    sim.cluster().powerOn("m3");
+    sim.pass(ofMinutes(1));
+
+    assertThat(early).isEmpty();
+    assertThat(started)
+        .doesNotHaveDuplicates()
+        .isSorted()
+        .last()
+        .matches(now().minusSeconds(15)::isBefore);
   }
 
   @Test

@@ -1,13 +1,17 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.Node;
+import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Detects jumps of the leader's wall clock by comparing it with the monotonic clock.
@@ -78,9 +82,17 @@ final class ClockSteps {
   }
 
   /**
-   * Records a jump of the wall clock, if there was one. Must be called at the start of each control
-   * loop iteration, before any timestamp is taken.
+   * Returns the bounds of the true time, or an empty value while too few managers have reported.
    */
+  static Optional<SwarmClock.Bounds> bounds(Control control, Transaction tx) {
+    if (control instanceof Known known && known.steps().loop instanceof SwarmClock clock) {
+      return clock.bounds(
+          (int) tx.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).count());
+    }
+    return Optional.of(new SwarmClock.Bounds(tx.now(), tx.now())); // The managers share one clock.
+  }
+
+  /** Notices a step; before anything is stamped in a turn. */
   void check() {
     MonotonicTime monotonic = MonotonicTime.now(loop);
     Instant now = loop.now();

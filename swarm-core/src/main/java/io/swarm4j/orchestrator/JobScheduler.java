@@ -5,12 +5,12 @@ import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobStatus;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.SwarmClock.Bounds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -22,15 +22,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the runs of scheduled jobs when they are due, and stops runs that exceed their deadline.
+ * Starts runs of jobs when their schedule wants it, and ends those that take too long.
  *
- * <p>A due time is on time if it is processed within one minute. Older due times count as missed,
- * for example after a period without a leader, and the schedule's policy for missed runs decides
- * whether they still run.
+ * <p>A due time that the swarm notices within one minute is on time; earlier ones were missed, as
+ * they are while there is no leader, and the schedule says what becomes of them.
  *
- * <p>Timers use the monotonic clock, but schedules use the wall clock, so this reconciler checks
- * every 30 seconds whether the wall clock has jumped. After a jump backwards, a schedule continues
- * from the current time and skips the due times whose runs are still in the job's history.
+ * <p>Timers run on the monotonic clock, and schedules on the wall clock, so the scheduler checks
+ * twice a minute whether that has stepped. After a step back a schedule continues from the present,
+ * and leaves out the due times whose runs it still knows.
+ *
+ * <p>A due time has come only when a majority of the managers' clocks has reached it, and a clock
+ * has stepped back only when a majority shows that. So a minority of wrong clocks can delay a run
+ * while a manager is down, but cannot make it early or repeat it.
  */
 public final class JobScheduler implements Reconciler {
   private static final Duration ON_TIME = Duration.ofMinutes(1);
@@ -73,7 +76,7 @@ public final class JobScheduler implements Reconciler {
         Service present = tx.service(after.id());
         if (present != null) {
           boolean anew = change.before() instanceof Service was && isOtherwise(was, after);
-          check(tx, anew ? fromNowOn(tx, present) : present);
+          check(tx, anew ? continueFrom(tx, present, tx.now()) : present);
         }
       } else if (change.before() instanceof Service gone && change.after() == null) {
         cancel(alarms.remove(gone.id()));
@@ -86,12 +89,12 @@ public final class JobScheduler implements Reconciler {
         before.spec().effectiveJob().schedule(), after.spec().effectiveJob().schedule());
   }
 
-  private static Service fromNowOn(Transaction tx, Service service) {
+  private static Service continueFrom(Transaction tx, Service service, Instant time) {
     JobStatus status = JobWrites.status(tx, service);
     JobSchedule schedule = service.spec().effectiveJob().schedule();
     boolean queues = schedule != null && schedule.concurrency() == Concurrency.QUEUE;
     return tx.put(
-        service.withJob(status.withSchedule(tx.now(), queues ? status.waiting() : List.of())));
+        service.withJob(status.withSchedule(time, queues ? status.waiting() : List.of())));
   }
 
   private void check(Transaction tx, Service service) {
@@ -106,57 +109,56 @@ public final class JobScheduler implements Reconciler {
       return;
     }
     Instant upTo = JobWrites.status(tx, present).scheduledUpTo();
-    if (upTo == null || (isAhead(tx, present) && knowsTheTime(tx))) {
+    Bounds time = ClockSteps.bounds(control, tx).orElse(null);
+    Instant now = time == null ? tx.now() : time.earliest();
+    if (upTo == null) {
       upTo = tx.now();
-      present = fromNowOn(tx, present);
+      present = continueFrom(tx, present, upTo);
+    } else if (time != null && isAhead(tx, present, time.latest())) {
+      upTo = time.latest();
+      present = continueFrom(tx, present, upTo);
     }
     Instant next = calendar.next(schedule, upTo);
     if (next != null) {
       ServiceId id = present.id();
-      alarms.put(id, control.after(Duration.between(control.now(), next), later -> due(later, id)));
-      planClockCheck();
+      alarms.put(id, control.after(Duration.between(now, next), later -> due(later, id)));
+      planClockCheck(now);
     }
   }
 
-  private void planClockCheck() {
+  private void planClockCheck(Instant now) {
     if (!checksClock && !alarms.isEmpty()) {
       checksClock = true;
-      Instant expected = control.now().plus(CLOCK_CHECK_INTERVAL);
+      Instant expected = now.plus(CLOCK_CHECK_INTERVAL);
       control.after(CLOCK_CHECK_INTERVAL, tx -> checkClock(tx, expected));
     }
   }
 
   private void checkClock(Transaction tx, Instant expected) {
     checksClock = false;
-    boolean stepped = Duration.between(expected, tx.now()).abs().compareTo(MAX_DRIFT) > 0;
+    Instant now = scheduleTime(tx);
+    boolean stepped = Duration.between(expected, now).abs().compareTo(MAX_DRIFT) > 0;
     for (ServiceId id : List.copyOf(alarms.keySet())) {
       Service service = tx.service(id);
-      if (service != null && (stepped || isAhead(tx, service))) {
+      if (service != null && (stepped || isAhead(tx, service, now))) {
         check(tx, service);
       }
     }
-    planClockCheck();
+    planClockCheck(now);
   }
 
   /**
    * Checks whether a job's schedule has been processed up to a time that is more than a minute in
    * the future. This means that the clock was wrong earlier, or is wrong now.
    */
-  private static boolean isAhead(Transaction tx, Service service) {
+  private static boolean isAhead(Transaction tx, Service service, Instant now) {
     Instant upTo = JobWrites.status(tx, service).scheduledUpTo();
-    return upTo != null && upTo.isAfter(tx.now().plus(ON_TIME));
+    return upTo != null && upTo.isAfter(now.plus(ON_TIME));
   }
 
-  /**
-   * Checks whether the leader's clock can be trusted for schedules. A new leader knows the swarm's
-   * time once a majority of the managers has either reported its clock or been found unreachable.
-   */
-  private static boolean knowsTheTime(Transaction tx) {
-    List<Node> managers =
-        tx.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).toList();
-    long unheard =
-        managers.stream().filter(node -> node.status().state() == Node.NodeState.UNKNOWN).count();
-    return managers.size() < 2 || unheard * 2 < managers.size();
+  /** Returns the time that has certainly come, or the leader's time while that is not known. */
+  private Instant scheduleTime(Transaction tx) {
+    return ClockSteps.bounds(control, tx).map(Bounds::earliest).orElse(tx.now());
   }
 
   /** Starts the oldest queued run of a job, if the job's concurrency limit now allows it. */
@@ -177,18 +179,19 @@ public final class JobScheduler implements Reconciler {
     if (service == null || service.isRemoved() || schedule == null) {
       return;
     }
-    if (!knowsTheTime(tx)) {
+    Instant now = ClockSteps.bounds(control, tx).map(Bounds::earliest).orElse(null);
+    if (now == null) {
       alarms.put(id, control.after(POLL_INTERVAL, later -> due(later, id)));
       return;
     }
     JobStatus status = JobWrites.status(tx, service);
     Instant upTo = Objects.requireNonNullElse(status.scheduledUpTo(), tx.now());
-    List<Instant> dues = dues(schedule, upTo, tx.now());
+    List<Instant> dues = dues(schedule, upTo, now);
     Service present = service;
     if (!dues.isEmpty()) {
       Instant last = dues.get(dues.size() - 1);
       present = tx.put(service.withJob(status.withSchedule(last, status.waiting())));
-      boolean onTime = !last.plus(ON_TIME).isBefore(tx.now());
+      boolean onTime = !last.plus(ON_TIME).isBefore(now);
       for (Instant due : wanted(schedule, dues, onTime)) {
         if (!status.waiting().contains(due)
             && status.runs().stream().noneMatch(run -> due.equals(run.due()))) {

@@ -829,6 +829,10 @@ public final class SwarmNode implements AutoCloseable {
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
     if (present != null && isMember()) {
       found.addAll(present.troubles());
+      ManagerPart part = present.manager();
+      if (part != null) {
+        part.clockTrouble().ifPresent(found::add);
+      }
     }
     return found;
   }

@@ -101,13 +101,29 @@ public final class ManagerAssembly implements AutoCloseable {
    */
   public void overhear(ToNode message) {
     if (loop instanceof SwarmClock clock && message instanceof ToNode.HeartbeatHeard answer) {
-      Optional.ofNullable(answer.clock()).ifPresent(clock::follow);
+      Optional.ofNullable(answer.clock())
+          .ifPresent(manager.isLeading() ? clock::followOwn : clock::follow);
     }
   }
 
   /**
-   * Enables background compression of the history on a dedicated thread, so that the manager's loop
-   * does not have to do this work. Must be called before the manager is opened.
+   * Returns why schedules wait, if this manager leads a swarm with schedules and the managers do
+   * not agree on the time. Any thread.
+   */
+  public Optional<String> clockTrouble() {
+    Optional<String> problem =
+        loop instanceof SwarmClock clock ? clock.disagreement() : Optional.empty();
+    return problem.filter(
+        text ->
+            manager.store().view().services().stream()
+                .anyMatch(
+                    service ->
+                        !service.isRemoved() && service.spec().effectiveJob().schedule() != null));
+  }
+
+  /**
+   * Compresses the history on a thread of its own, not when the loop needs it; before the manager
+   * is opened.
    */
   public ManagerAssembly packingHistoryOn(String thread) {
     HistoryPacker own = new HistoryPacker(() -> time.newLoop(thread));

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,8 +51,21 @@ public final class SwarmClock implements Loop {
    */
   private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
+  /** Clocks that differ by less only delay a schedule by less than the scheduler calls late. */
+  private static final Duration MAX_DISAGREEMENT = Duration.ofMinutes(1);
+
+  /** How long a new leader waits for the first readings before it reports them as missing. */
+  private static final Duration FIRST_READINGS = Duration.ofSeconds(30);
+
   private final Loop own;
   private final Map<Object, RemoteClock> managers = new HashMap<>();
+
+  /** The origin that each manager's last reading implies. A late message makes it earlier. */
+  private final Map<Object, Instant> lastReadings = new HashMap<>();
+
+  private int managerCount;
+  private @Nullable MonotonicTime votingSince;
+  private boolean warnedOfDisagreement;
   private @Nullable RemoteClock leader;
   private boolean warned;
 
@@ -97,6 +112,10 @@ public final class SwarmClock implements Loop {
   public synchronized void vote(Object manager, Instant reading, Set<?> all) {
     managers.put(manager, read(managers.get(manager), reading));
     managers.keySet().retainAll(all);
+    lastReadings.put(manager, MonotonicTime.now(own).originOf(reading));
+    lastReadings.keySet().retainAll(all);
+    managerCount = all.size();
+    votingSince = votingSince == null ? MonotonicTime.now(own) : votingSince;
     List<Instant> votes = new ArrayList<>();
     managers.values().forEach(clock -> votes.add(clock.origin()));
     RemoteClock before = leader;
@@ -105,6 +124,93 @@ public final class SwarmClock implements Loop {
       votes.add(before.origin());
     }
     agree(all.size() < 2 || votes.isEmpty() ? null : median(votes, before));
+    Optional<String> problem = disagreement();
+    if (problem.isPresent() && !warnedOfDisagreement) {
+      LOG.warn("{}", problem.get());
+    }
+    warnedOfDisagreement = problem.isPresent();
+  }
+
+  /**
+   * The range in which the true time lies if only a minority of the managers' clocks is wrong.
+   * Every majority contains a correct clock. Both ends are the same when all managers have
+   * reported.
+   *
+   * @param earliest the latest time that a majority of the clocks has reached
+   * @param latest the earliest time that a majority of the clocks has not passed
+   */
+  public record Bounds(Instant earliest, Instant latest) {}
+
+  /**
+   * Returns the bounds of the true time on the leader. A manager without a reading counts for
+   * neither bound.
+   *
+   * @param count the number of managers, including those that are down
+   * @return empty until a majority of the managers has reported its clock
+   */
+  public synchronized Optional<Bounds> bounds(int count) {
+    Instant now = now();
+    int majority = count / 2 + 1;
+    if (count < 2) {
+      return Optional.of(new Bounds(now, now));
+    } else if (managers.size() < majority) {
+      return Optional.empty();
+    }
+    List<Instant> reached =
+        lastReadings.values().stream().sorted(Comparator.reverseOrder()).toList();
+    return Optional.of(
+        new Bounds(
+            timeOf(reached.get(majority - 1), now),
+            timeOf(sortedOrigins().get(majority - 1), now)));
+  }
+
+  private List<Instant> sortedOrigins() {
+    return managers.values().stream().map(RemoteClock::origin).sorted().toList();
+  }
+
+  private Instant timeOf(Instant clockOrigin, Instant now) {
+    Instant time = MonotonicTime.now(own).since(clockOrigin);
+    return differ(time, now) ? time : now;
+  }
+
+  /** Returns why the leader cannot tell the time, or an empty value if it can. */
+  public synchronized Optional<String> disagreement() {
+    if (managerCount < 2 || votingSince == null) {
+      return Optional.empty();
+    }
+    int majority = managerCount / 2 + 1;
+    List<Instant> origins = sortedOrigins();
+    if (origins.size() < majority) {
+      return MonotonicTime.now(own).isBefore(votingSince.plus(FIRST_READINGS))
+          ? Optional.empty()
+          : Optional.of(
+              "schedules wait because only "
+                  + origins.size()
+                  + " of "
+                  + managerCount
+                  + " managers have reported their clocks; check that the other managers are running and connected");
+    }
+    Duration spread =
+        Duration.between(origins.get(origins.size() - majority), origins.get(majority - 1));
+    return spread.compareTo(MAX_DISAGREEMENT) <= 0
+        ? Optional.empty()
+        : Optional.of(
+            "the managers' clocks differ by "
+                + spread.plusMillis(500).toSeconds()
+                + " s and no majority agrees on the time, so schedules wait for the earlier clock;"
+                + " synchronize the clocks, for example with NTP, or start the managers that are down");
+  }
+
+  /**
+   * Follows the time that this manager has itself announced as the leader, if a majority of the
+   * clocks confirms it. Otherwise a wrong clock would count as the one that the swarm had before.
+   */
+  public synchronized void followOwn(Instant reading) {
+    Instant announced = MonotonicTime.now(own).originOf(reading);
+    if (2 * sortedOrigins().stream().filter(each -> !differ(each, announced)).count()
+        > managerCount) {
+      follow(reading);
+    }
   }
 
   /**
@@ -139,6 +245,8 @@ public final class SwarmClock implements Loop {
    */
   public synchronized void forgetVotes() {
     managers.clear();
+    lastReadings.clear();
+    votingSince = null;
   }
 
   private void agree(@Nullable Instant agreed) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,37 @@ class SwarmClockTest {
     clock.follow(time.now());
     clock.vote("b", time.now().minus(ofHours(1)), Set.of("a", "b"));
     assertThat(error()).isZero();
+  }
+
+  @Test
+  void withoutAMajorityThatAgreesTheTimeIsARangeAndTheReasonIsGiven() {
+    vote("a", ofHours(1));
+    assertThat(clock.bounds(3)).isEmpty();
+    assertThat(clock.disagreement()).isEmpty();
+    time.advance(ofSeconds(31));
+    assertThat(clock.disagreement().orElseThrow()).contains("schedules wait", "only 1 of 3");
+
+    vote("b", Duration.ZERO);
+    assertThat(clock.bounds(3))
+        .contains(new SwarmClock.Bounds(time.now(), time.now().plus(ofHours(1))));
+
+    vote("c", Duration.ZERO);
+    time.advance(ofSeconds(11));
+    List.of("b", "c").forEach(manager -> vote(manager, Duration.ZERO));
+    assertThat(clock.bounds(3)).contains(new SwarmClock.Bounds(time.now(), time.now()));
+    assertThat(clock.disagreement()).isEmpty();
+  }
+
+  @Test
+  void aLeaderDoesNotTakeItsOwnAnnouncementForTheSwarmsFormerTime() {
+    time.skew(own, ofHours(1));
+    vote("a", ofHours(1));
+    clock.followOwn(clock.now());
+
+    vote("b", Duration.ZERO);
+
+    assertThat(error()).isZero();
+    assertThat(clock.disagreement().orElseThrow()).contains("differ by 3600 s", "schedules wait");
   }
 
   @Test

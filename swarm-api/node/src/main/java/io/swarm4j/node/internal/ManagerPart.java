@@ -366,10 +366,12 @@ public final class ManagerPart implements AutoCloseable {
     return manager.store().view();
   }
 
-  /**
-   * Creates the backend through which the {@code Swarm} API uses this manager. Call this method
-   * once, after {@link #listen}.
-   */
+  /** Returns why schedules wait, if this manager leads and the managers disagree on the time. */
+  public Optional<String> clockTrouble() {
+    return assembly.clockTrouble();
+  }
+
+  /** The facade's access to this manager; once, after {@link #listen}. */
   ManagerBackend backend(
       Runtime runtime, ManagerClient client, BooleanSupplier connected, PeerCheck peers) {
     // Registered last so that it is closed first, because its readers wait for the manager's loop.
