@@ -20,6 +20,24 @@ public interface Call extends Lease {
   int run();
 
   /**
+   * Returns the idempotency key of this run, for the writes that the run makes to other systems.
+   *
+   * <p>Every attempt of one run has the same key. Two runs of one worker have different keys, also
+   * after a backup was restored or the worker was removed and declared again. A scheduled run is
+   * identified by its due time, so it keeps its key when a restore makes the schedule repeat it.
+   *
+   * <pre>{@code
+   * workers.job("pay", List.of("bill"), call -> bank.pay(call.parameter("bill"), call.key()));
+   * }</pre>
+   *
+   * @return printable ASCII text of at most 64 characters
+   * @since 0.5.0
+   */
+  default String key() {
+    return due().map(due -> "due-" + due).orElseGet(() -> "run-" + run());
+  }
+
+  /**
    * {@return the time for which the run was scheduled, or empty if the run was started on request}
    */
   Optional<Instant> due();

@@ -17,6 +17,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -33,6 +34,8 @@ import java.util.function.Predicate;
  * stateless.
  */
 final class AssignmentSource {
+  private static final int RUN_KEY_LEVEL = 5;
+
   private AssignmentSource() {}
 
   static Assignment of(View view, Task task) {
@@ -81,6 +84,12 @@ final class AssignmentSource {
     ContainerSpec container = spec.task().container();
     Map<String, String> env = new TreeMap<>(container.env());
     env.putAll(parameters);
+    // Below level 5, a leader of an earlier version could give another attempt a different key.
+    if (run != null
+        && WorkerLabels.isWorker(spec)
+        && view.cluster().featureLevel() >= RUN_KEY_LEVEL) {
+      env.put(JobVariables.STARTED, run.startedAt().toString());
+    }
     return spec.withTask(spec.task().withContainer(container.withEnv(env)));
   }
 

@@ -9,7 +9,9 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Epochs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,7 +65,7 @@ public final class JobWrites {
     JobStatus status = status(tx, present);
     JobRun run =
         new JobRun(
-            status.iteration() + 1,
+            nextNumber(tx, present, status),
             present.specVersion(),
             freeSlots(tx, present, status),
             due,
@@ -77,9 +79,17 @@ public final class JobWrites {
   }
 
   /**
-   * Returns the first number of a range of slots that no other run of a replicated job uses, or 0
-   * for a global job.
+   * Returns the number of the next run. Workers may use it as an idempotency key, so the numbers of
+   * a called worker skip those that a restore has lost. A schedule repeats its lost runs on
+   * purpose.
    */
+  private static int nextNumber(Transaction tx, Service service, JobStatus status) {
+    boolean isCalled =
+        WorkerLabels.isWorker(service.spec()) && service.spec().effectiveJob().schedule() == null;
+    return Math.max(status.iteration() + 1, isCalled ? Epochs.lowestRunNumber(tx.revision()) : 0);
+  }
+
+  /** The first number of a row of slots that no other run uses. */
   private static int freeSlots(Transaction tx, Service service, JobStatus status) {
     if (!(service.spec().mode() instanceof ServiceMode.ReplicatedJob mode)) {
       return 0;

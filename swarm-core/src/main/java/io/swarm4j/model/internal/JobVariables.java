@@ -29,6 +29,9 @@ public final class JobVariables {
    */
   public static final String CALL = "SWARM_JOB_CALL";
 
+  /** When a worker's run began, in ISO 8601. Set from feature level 5 on. */
+  public static final String STARTED = "SWARM_JOB_STARTED";
+
   private JobVariables() {}
 
   /**

@@ -34,12 +34,28 @@ public final class Epochs {
    */
   private static final long SKIP_WITHOUT_CLOCK = 5_000_000_000L;
 
+  /** The revision at which an epoch would have begun at the start of 2026, before any release. */
+  private static final long ORIGIN_OF_RUNS = 1_767_225_600_000_000L;
+
+  private static final long MICROS_PER_SECOND = 1_000_000;
+
   private Epochs() {}
 
   /**
-   * Returns a copy of the state, including its history, at the first revision of a new epoch. The
-   * cluster is marked as {@linkplain FormerLeases#recovered recovered}, and fenced tasks that have
-   * not started yet get higher fencing tokens.
+   * Returns the lowest number for a new run of a called worker in the epoch of {@code revision}.
+   *
+   * <p>A run number is an {@code int}, so it skips to the seconds since 2026 and not to
+   * microseconds. That is above the numbers of the lost changes unless a job has had more than one
+   * run for each second since the previous restore. Before the first restore the result is 0.
+   */
+  public static int lowestRunNumber(long revision) {
+    long seconds = (revision - ORIGIN_OF_RUNS) / MICROS_PER_SECOND;
+    return seconds < 0 || seconds > Integer.MAX_VALUE / 2 ? 0 : (int) seconds;
+  }
+
+  /**
+   * The same objects and history, at the first revision of an epoch that begins now. The cluster is
+   * marked as {@linkplain FormerLeases#recovered recovered}.
    */
   public static View begin(View state, Instant now) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));

@@ -182,6 +182,20 @@ public final class WorkerImages {
     }
 
     @Override
+    public String key() {
+      if (due().isPresent()) {
+        return Call.super.key();
+      }
+      return task()
+          .env(JobVariables.CALL)
+          .map(id -> "call-" + id)
+          .orElseGet(
+              () ->
+                  Call.super.key()
+                      + task().env(JobVariables.STARTED).map(at -> "-" + at).orElse(""));
+    }
+
+    @Override
     public Optional<Instant> due() {
       return task().env(JobVariables.DUE).map(Instant::parse);
     }
