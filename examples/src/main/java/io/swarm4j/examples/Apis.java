@@ -13,24 +13,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The Engine API of each node of a swarm, and the page that shows it. */
+/** Serves the Docker Engine API of each node of an example swarm, and optionally the dashboard. */
 final class Apis implements AutoCloseable {
   private final List<EngineApi> apis = new ArrayList<>();
 
   private Apis() {}
 
   /**
-   * Where to listen.
+   * The addresses on which the APIs listen.
    *
-   * @param folder for the sockets, each named after its node; null for none
-   * @param page port of 127.0.0.1 for the first node's page, and its API; null for none
+   * @param folder the folder for the Unix sockets, each named after its node, or null for no
+   *     sockets
+   * @param page the port on 127.0.0.1 for the first node's dashboard and API, or null for none
    */
   record Endpoints(@Nullable Path folder, @Nullable Integer page) {}
 
   /**
-   * Starts to listen.
+   * Starts the APIs and prints their addresses.
    *
-   * @param bed the engines of the nodes; null if they have none
+   * @param bed the Docker hosts of the nodes, or null if the nodes do not run containers
    */
   static Apis start(Swarm swarm, Endpoints endpoints, @Nullable TestBed bed, PrintStream out) {
     Apis all = new Apis();

@@ -7,11 +7,14 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where several managers keep their state if the user named no folder: one that is deleted again.
+ * A temporary data directory for a swarm with several managers, used when the user has not
+ * specified one. Closing this object deletes the directory.
+ *
+ * @param temporary the directory, or null if the swarm needs none
  */
 public record DataFolder(@Nullable Path temporary) implements AutoCloseable {
 
-  /** One that is deleted when it is closed. */
+  /** Creates a temporary directory. Wrap it in a {@code DataFolder} and close that to delete it. */
   public static Path create() throws IOException {
     return TemporaryFolder.create().path();
   }

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command line that starts every example: {@code examples/run <command> [args]}. */
+/** The entry point of the examples, which {@code examples/run <command> [args]} calls. */
 @Command(
     name = "examples/run",
     description = "Runs the examples of Swarm4J.",
@@ -39,7 +39,7 @@ public final class Main implements Runnable {
     System.exit(CommandLineRunner.execute(new Main().commandLine, args));
   }
 
-  /** Without a command there is nothing to run: prints the usage. */
+  /** Prints the usage help. This method is called when no command is given. */
   @Override
   public void run() {
     commandLine.usage(commandLine.getOut());

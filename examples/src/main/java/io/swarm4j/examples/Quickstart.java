@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The first thing to run: two tiers on a swarm of three nodes, in one JVM. */
+/**
+ * The {@code quickstart} command. It runs a two-tier sample application on a swarm in this JVM, by
+ * default with three nodes.
+ */
 @Command(
     name = "quickstart",
     description = "Runs a sample application on a swarm in this JVM until Ctrl-C, or checks it.")

@@ -18,9 +18,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A stack on an embedded swarm, shown live until Ctrl-C. */
+/**
+ * Deploys a stack on an embedded swarm and displays the swarm's state until the user presses
+ * Ctrl-C.
+ */
 final class Showcase {
-  /** Java code starts at once; containers may have to fetch their images first. */
+  /**
+   * How long to wait for a stack of Java tasks, which start immediately. Containers get a longer
+   * limit, because their images may have to be pulled first.
+   */
   private static final Duration CODE_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration CONTAINER_LIMIT = Duration.ofMinutes(1);
@@ -34,10 +40,10 @@ final class Showcase {
   private final CountDownLatch drawn = new CountDownLatch(1);
 
   /**
-   * A showcase.
+   * Creates a showcase that prints to {@code out}.
    *
-   * @param apis where the Engine API is served
-   * @param bed the Docker hosts that go with the swarm; null for none
+   * @param apis the addresses on which the Engine API is served
+   * @param bed the Docker hosts of the nodes, which are closed with the swarm, or null for none
    */
   Showcase(PrintStream out, Apis.Endpoints apis, @Nullable TestBed bed) {
     this.out = out;
@@ -46,11 +52,11 @@ final class Showcase {
   }
 
   /**
-   * Starts the swarm, deploys the stack, and shows both until the JVM is told to end.
+   * Starts the swarm, deploys the stack, and displays their state until the JVM shuts down.
    *
-   * @param stack what to deploy; null for nothing
-   * @param pages paths that are worth a visit at the published ports
-   * @return an exit code
+   * @param stack the stack to deploy, or null for none
+   * @param pages the URL paths to suggest to the user for the published ports
+   * @return the exit code of the command
    */
   int run(Swarm.Builder builder, @Nullable Stack stack, List<String> pages) throws Exception {
     long start = System.nanoTime();
@@ -80,7 +86,7 @@ final class Showcase {
     return 0;
   }
 
-  /** Deploys a stack, and tells in a sentence for each service what has become of it. */
+  /** Deploys a stack and prints the outcome for each of its services. */
   StackConvergence deploy(Swarm swarm, Stack stack) {
     return launch(swarm).deploy(stack);
   }

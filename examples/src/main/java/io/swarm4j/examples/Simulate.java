@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code examples/run simulate}: puts simulated swarms through stories, and checks invariants. */
+/**
+ * The {@code simulate} command. It runs random scenarios on simulated swarms and reports violated
+ * invariants.
+ */
 @Command(
     name = "simulate",
     mixinStandardHelpOptions = true,
@@ -59,7 +62,8 @@ final class Simulate implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (System.getenv("SWARM_LOG") == null) { // what goes wrong on purpose is no news
+    // The injected faults cause many warnings, which are expected.
+    if (System.getenv("SWARM_LOG") == null) {
       ((Logger) LoggerFactory.getLogger("io.swarm4j")).setLevel(Level.ERROR);
     }
     if (list) {

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Shows on standard error how far the simulation has come: on one line, where there is a terminal.
+ * Prints the progress of the simulation to standard error. On a terminal it keeps overwriting a
+ * single line.
  */
 final class SimulateProgress {
   private static final long REDRAW_NANOS = 200_000_000L;
@@ -49,7 +50,7 @@ final class SimulateProgress {
         left);
   }
 
-  /** Makes room for other output. */
+  /** Clears the progress line on a terminal, so that other output can be printed. */
   void interrupt() {
     if (terminal) {
       out.print("\r\u001b[K");

@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options of the examples that start a swarm: how large it is. */
+/**
+ * The command-line options shared by the examples that start a swarm, such as its size, runtime and
+ * data folder.
+ */
 final class SwarmOptions {
 
   @Option(
@@ -65,7 +68,10 @@ final class SwarmOptions {
       converter = RuntimeKind.Reader.class)
   private RuntimeKind runtime = RuntimeKind.IN_JVM;
 
-  /** The Docker hosts for a swarm of this size; null where Java code runs the tasks. */
+  /**
+   * Starts one Docker host for each node if {@code --runtime docker} was given. Returns null if
+   * tasks run in this JVM.
+   */
   @Nullable TestBed bed() {
     Check.of("options")
         .that(runtime != RuntimeKind.PROCESS, "--runtime", runtime, "in-jvm or docker")
@@ -73,7 +79,10 @@ final class SwarmOptions {
     return runtime == RuntimeKind.DOCKER ? TestBed.up(managers + workers) : null;
   }
 
-  /** Short enough to watch what follows; engines on the same machine take their share of it. */
+  /**
+   * Returns a heartbeat period that is short enough for a lost node to be noticed quickly. The
+   * period is longer with Docker, because the engines compete for this machine's CPU.
+   */
   Duration heartbeat() {
     return runtime == RuntimeKind.DOCKER ? Duration.ofSeconds(1) : Duration.ofMillis(200);
   }
@@ -95,9 +104,9 @@ final class SwarmOptions {
   }
 
   /**
-   * A swarm of that size, which knows the sample applications.
+   * Returns a builder for a swarm with these options and the sample images.
    *
-   * @param bed where containers run; null for Java code
+   * @param bed the Docker hosts that run the tasks, or null to run them in this JVM
    */
   Swarm.Builder builder(String name, @Nullable TestBed bed) {
     Swarm.Builder builder =

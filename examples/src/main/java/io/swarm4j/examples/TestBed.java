@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Docker hosts on this machine, made by the script {@code testbed}; gone when this is closed, and,
- * should this program be killed, when the next bed is made.
+ * A set of Docker hosts on this machine, created by the script {@code examples/testbed}. Closing
+ * this object removes the hosts. If the process is killed, they are removed when the next test bed
+ * is created.
  */
 public final class TestBed implements AutoCloseable {
   private final String id;
@@ -34,9 +35,9 @@ public final class TestBed implements AutoCloseable {
   }
 
   /**
-   * Makes hosts, with the sample images.
+   * Starts the given number of Docker hosts and loads the sample images into them.
    *
-   * @throws UnavailableException if this machine does not let it, with the reason
+   * @throws UnavailableException if the script fails, in which case it has printed the reason
    */
   public static TestBed up(int hosts) {
     String owner = Long.toString(ProcessHandle.current().pid());
@@ -56,34 +57,46 @@ public final class TestBed implements AutoCloseable {
     return new TestBed(id, addresses, made);
   }
 
-  /** Addresses of this program that containers reach. */
+  /**
+   * Returns the subnet on whose addresses this process can listen and be reached by the containers.
+   */
   public Subnet addresses() {
     return addresses;
   }
 
-  /** Address of one of the engines. */
+  /**
+   * Returns the address of a host's Docker Engine, as a {@code unix://} URI. Hosts are numbered
+   * from 0.
+   */
   public String engine(int host) {
     return hosts.get(host).engine();
   }
 
-  /** Where the others reach one of the hosts. */
+  /** Returns the IP address at which the other hosts reach a host. Hosts are numbered from 0. */
   public String address(int host) {
     return hosts.get(host).address();
   }
 
-  /** The words that run a program in the network of one of the hosts. */
+  /** Returns the command that runs a program in the network namespace of a host. */
   public List<String> on(int host, String program) {
     return List.of("nsenter", "--net=" + hosts.get(host).namespace(), program);
   }
 
-  /** Runs the docker command line on one of the engines; what it printed, without blanks around. */
+  /**
+   * Runs the docker CLI against a host's engine, and returns its standard output without
+   * surrounding whitespace.
+   */
   public String docker(int host, String... words) {
     List<String> command = new ArrayList<>(List.of("docker", "-H", engine(host)));
     command.addAll(List.of(words));
     return execute(command).strip();
   }
 
-  /** Runs the tasks of each new node on the next of the hosts. */
+  /**
+   * Returns a runtime factory that assigns each new node to the next Docker host in turn.
+   *
+   * @param swarm the name of the swarm
+   */
   public RuntimeFactory runtimes(String swarm) {
     AtomicInteger next = new AtomicInteger();
     return (node, time, loop) ->
@@ -95,7 +108,7 @@ public final class TestBed implements AutoCloseable {
             .build();
   }
 
-  /** The engine that runs the tasks of a node. */
+  /** Returns the address of the Docker Engine that runs a node's tasks. */
   EngineAddress engine(String node) {
     return Objects.requireNonNull(engines.get(node), node);
   }
@@ -107,9 +120,10 @@ public final class TestBed implements AutoCloseable {
   }
 
   /**
-   * Runs a command of this machine; what it printed.
+   * Runs a command on this machine and returns its standard output. Its error output is passed
+   * through.
    *
-   * @throws UnavailableException if it fails; its own words are on the error output by then
+   * @throws UnavailableException if the command exits with a code other than 0
    */
   public static String execute(List<String> command) {
     try {

@@ -7,7 +7,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Deploys any compose files whose images are sample applications or, with Docker, any images. */
+/**
+ * The {@code up} command. It deploys compose files on a swarm in this JVM. The services can use the
+ * sample images or, with Docker, any container image.
+ */
 @Command(
     name = "up",
     description =

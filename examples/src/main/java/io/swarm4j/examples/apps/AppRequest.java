@@ -8,25 +8,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A request, as far as the sample applications care.
+ * The parts of an HTTP request that the sample applications use.
  *
- * @param path decoded, without the query
- * @param query decoded parameters
- * @param local address that was connected to
- * @param remote address that the connection comes from
+ * @param path the decoded path, without the query
+ * @param query the decoded query parameters
+ * @param local the server's address of the connection
+ * @param remote the client's address of the connection
  */
 record AppRequest(
     String path, Map<String, String> query, SocketAddress local, SocketAddress remote) {
 
-  /** What follows {@code prefix} in the path. */
+  /** Returns the part of the path that follows {@code prefix}. */
   String after(String prefix) {
     return path.substring(prefix.length());
   }
 
   /**
-   * A request for a target such as {@code /calc/divide?numerator=6&denominator=2}.
+   * Parses a request target such as {@code /calc/divide?numerator=6&denominator=2}.
    *
-   * @throws IllegalArgumentException if an escape in it is malformed
+   * @throws IllegalArgumentException if the target contains a malformed escape sequence
    */
   static AppRequest of(String target, SocketAddress local, SocketAddress remote) {
     int mark = target.indexOf('?');

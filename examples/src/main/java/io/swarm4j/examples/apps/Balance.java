@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The tier in front: reports balances of customers, whom it asks another service about. {@code GET
- * /balance/1}.
+ * The front tier of the sample application. {@code GET /balance/1} fetches customer 1 from the
+ * {@link Customer} service and returns that customer's balance.
  */
 final class Balance implements JvmImage {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -5,9 +5,9 @@ import io.swarm4j.agent.jvm.JvmTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A calculator that is corrupted for good by a division by zero, and keeps running: only a health
- * check finds out. {@code GET /calc/divide?numerator=6&denominator=3}, {@code GET
- * /calc/iseverythingok}.
+ * A sample calculator that a division by zero corrupts permanently. It keeps running, so only a
+ * health check detects the failure. It serves {@code GET /calc/divide?numerator=6&denominator=3}
+ * and the health page {@code GET /calc/iseverythingok}.
  */
 final class Calc implements JvmImage {
 

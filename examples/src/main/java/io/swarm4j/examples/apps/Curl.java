@@ -12,13 +12,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The command {@code curl} of the sample images, for health checks and exec: the last word is the
- * address, {@code -f} makes an error status a failure, other options change nothing.
+ * A minimal {@code curl} command for health checks and exec in the sample images. The last argument
+ * is the URL, {@code -f} turns an error status into a failure, and other options are ignored.
  */
 final class Curl implements JvmCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  // the exit codes of the program of that name
+  // These are the exit codes of the real curl.
   private static final int USAGE = 2;
   private static final int CANNOT_CONNECT = 7;
   private static final int ERROR_STATUS = 22;
@@ -51,7 +51,8 @@ final class Curl implements JvmCommand {
   }
 
   /**
-   * The answer for an address such as {@code http://customer:3000/}, names as the task sees them.
+   * Sends a GET request to a URL such as {@code http://customer:3000/}, resolving the host name as
+   * the task would.
    */
   static Reply get(JvmTask task, String url, Duration timeout) throws IOException {
     URI uri;

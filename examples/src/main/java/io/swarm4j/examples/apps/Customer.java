@@ -4,7 +4,7 @@ import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
 import java.util.Locale;
 
-/** The tier behind: knows customers. {@code GET /customer/1}. */
+/** The back tier of the sample application. {@code GET /customer/1} returns customer 1 as JSON. */
 final class Customer implements JvmImage {
   private static final String[] NAMES = {"Ada", "Barbara", "Charles", "Dorothy", "Edsger", "Fran"};
 

@@ -10,17 +10,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * A request on a connection of its own, so that each one is balanced by itself: clients that pool
- * connections stay with one task.
+ * Sends each HTTP GET request on a new connection, so that every request is load-balanced
+ * separately. A client that pools connections would stay with one task.
  */
 public final class HttpGet {
   private HttpGet() {}
 
   /**
-   * The answer of {@code server} for {@code path}.
+   * Sends a GET request for {@code path} to {@code server} and returns the response.
    *
-   * @param timeout for the connection and again for each read
-   * @throws IOException if there is no whole answer
+   * @param timeout the limit for connecting, and separately for each read
+   * @throws IOException if no complete response arrives
    */
   public static Reply of(InetSocketAddress server, String path, Duration timeout)
       throws IOException {
@@ -34,7 +34,11 @@ public final class HttpGet {
     }
   }
 
-  /** Asks on an open connection, and says what shall become of it. */
+  /**
+   * Sends a GET request on an open connection and reads the response.
+   *
+   * @param connection the value of the Connection header, "close" or "keep-alive"
+   */
   static HttpText exchange(
       Socket socket, InputStream in, InetSocketAddress server, String path, String connection)
       throws IOException {
@@ -46,7 +50,7 @@ public final class HttpGet {
     return HttpText.read(in);
   }
 
-  /** What an answer says. */
+  /** Converts a raw HTTP response to a {@link Reply}. */
   static Reply reply(HttpText answer) throws ProtocolException {
     return new Reply(
         status(answer.firstLine()),

@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One message of HTTP/1.1 off the wire: a first line, headers, and a body of known length. Bounded
- * in size, because its sender is not trusted.
+ * A raw HTTP/1.1 message with a start line, headers and a body of known length. Reading limits the
+ * size of a message, because the sender is not trusted.
  */
 record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
   private static final int HEAD_BYTES = 8_192;
   private static final int BODY_BYTES = 1 << 20;
 
   /**
-   * Reads one message.
+   * Reads one message from a stream.
    *
-   * @throws EOFException if the other side has closed the connection before its first byte
-   * @throws IOException if it breaks off within, is malformed or too large
+   * @throws EOFException if the peer closed the connection before the first byte
+   * @throws IOException if the message is truncated, malformed or too large
    */
   static HttpText read(InputStream in) throws IOException {
     String[] lines = head(in).split("\r?\n");
@@ -73,12 +73,12 @@ record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
     return Integer.parseInt(text);
   }
 
-  /** Whether the connection serves further messages. */
+  /** Returns whether the connection stays open after this message. */
   boolean keepsAlive() {
     return firstLine.contains("HTTP/1.1") && !"close".equalsIgnoreCase(headers.get("Connection"));
   }
 
-  /** Writes a message. */
+  /** Writes a message in a single write, converting the line breaks in {@code head} to CRLF. */
   static void write(OutputStream out, String head, byte[] body) throws IOException {
     byte[] start = head.replace("\n", "\r\n").getBytes(StandardCharsets.ISO_8859_1);
     byte[] message = new byte[start.length + body.length];

@@ -9,8 +9,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests on one connection after the other, each kept for as long as the server lets it: a client
- * as browsers and connection pools are. Not thread-safe.
+ * An HTTP client that reuses its connection for as long as the server keeps it open, as browsers
+ * and connection pools do. This class is not thread-safe.
  */
 public final class KeptConnection implements AutoCloseable {
   private final InetSocketAddress server;
@@ -19,9 +19,9 @@ public final class KeptConnection implements AutoCloseable {
   private @Nullable InputStream in;
 
   /**
-   * Opens nothing yet.
+   * Creates a client that connects with its first request.
    *
-   * @param timeout for the connection and again for each read
+   * @param timeout the limit for connecting, and separately for each read
    */
   public KeptConnection(InetSocketAddress server, Duration timeout) {
     this.server = server;
@@ -29,9 +29,10 @@ public final class KeptConnection implements AutoCloseable {
   }
 
   /**
-   * The answer for {@code path}.
+   * Sends a GET request for {@code path} and returns the response.
    *
-   * @throws IOException if there is no whole answer; the next request opens a new connection
+   * @throws IOException if no complete response arrives, in which case the next request opens a new
+   *     connection
    */
   public Reply get(String path) throws IOException {
     Socket open = socket;

@@ -5,8 +5,9 @@ import io.swarm4j.agent.jvm.JvmTask;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An application that does not start without a password, which comes from {@code PASSWORD}, or from
- * the secret that {@code PASSWORD_FILE} names. {@code GET /login?password=…} checks one.
+ * A sample application that exits at startup unless it has a password or {@code ALLOW_EMPTY} is
+ * set. The password comes from the variable {@code PASSWORD}, or from the secret that {@code
+ * PASSWORD_FILE} names. {@code GET /login?password=…} checks a password.
  */
 final class NeedSecret implements JvmImage {
 

@@ -3,7 +3,10 @@ package io.swarm4j.examples.apps;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
 
-/** An application in several versions, which tell their number at {@code /}; for roll-outs. */
+/**
+ * A sample application for demonstrating rolling updates. It exists in several versions, and {@code
+ * GET /} returns the version number.
+ */
 record Payroll(int version) implements JvmImage {
 
   @Override

@@ -3,38 +3,38 @@ package io.swarm4j.examples.apps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer to a request.
+ * An HTTP response of a sample application.
  *
- * @param status status code of HTTP
- * @param type media type
- * @param body text
- * @param afterwards run once the answer is sent; null for nothing
+ * @param status the HTTP status code
+ * @param type the media type
+ * @param body the body as text
+ * @param afterwards an action to run after the response has been sent, or null for none
  */
 public record Reply(int status, String type, String body, @Nullable Runnable afterwards) {
   private static final String JSON = "application/json";
   private static final String TEXT = "text/plain";
 
-  /** A successful answer for people. */
+  /** Returns a plain-text response with status 200. */
   static Reply text(String body) {
     return text(200, body);
   }
 
-  /** An answer for people. */
+  /** Returns a plain-text response with the given status. */
   static Reply text(int status, String body) {
     return new Reply(status, TEXT, body + "\n", null);
   }
 
-  /** A successful answer for programs. */
+  /** Returns a JSON response with status 200. */
   static Reply json(String body) {
     return new Reply(200, JSON, body + "\n", null);
   }
 
-  /** The same answer with something to do once it is sent. */
+  /** Returns a copy of this response that runs an action after it has been sent. */
   Reply then(Runnable action) {
     return new Reply(status, type, body, action);
   }
 
-  /** Whether the status tells of success. */
+  /** Returns whether the status code is in the 2xx range. */
   public boolean isOk() {
     return status / 100 == 2;
   }

@@ -4,13 +4,13 @@ import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
 import java.time.Duration;
 
-/** The sample applications under their image names. */
+/** Registers the sample applications under image names such as {@code swarm4j/customer}. */
 public final class SampleImages {
   private static final Duration SLOW = Duration.ofSeconds(10);
 
   private SampleImages() {}
 
-  /** All sample applications. */
+  /** Returns the images of all sample applications. */
   public static JvmImages all() {
     JvmImages.Builder images = JvmImages.builder();
     site(images, "swarm4j/customer", new Customer());

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The web site of a task. Besides its own pages every site has {@code /}, {@code /inspect}, which
- * tells who has answered whom, and {@code /critical}, which ends the process as an uncaught
- * exception would.
+ * A small HTTP server for the sample applications. In addition to the application's own pages, it
+ * serves three standard ones. {@code /} lists the pages, {@code /inspect} shows the task and the
+ * addresses of the connection, and {@code /critical} makes the task exit with an error.
  */
 final class Site {
   static final int PORT = 3000;
@@ -30,10 +30,13 @@ final class Site {
   private final JvmTask task;
   private final Map<String, Page> pages = new TreeMap<>();
 
-  /** Open connections, and the site itself. */
+  /**
+   * Has one party for each open connection and one for the server itself, so that a shutdown can
+   * wait for the connections.
+   */
   private final Phaser clients = new Phaser(1);
 
-  /** Answers requests, several at a time. */
+  /** Handles the requests for one path. It may be called by several threads at once. */
   @FunctionalInterface
   interface Page {
     Reply answer(AppRequest request) throws Exception;
@@ -46,13 +49,16 @@ final class Site {
     page("/critical", this::critical);
   }
 
-  /** Adds a page; a path that ends in a slash stands for all that follow it, too. */
+  /**
+   * Adds a page. A path that ends in a slash also matches all paths below it, except for the root
+   * path.
+   */
   Site page(String path, Page page) {
     pages.put(path, page);
     return this;
   }
 
-  /** Serves until the task shall end. */
+  /** Serves requests until the task is asked to stop. */
   void serve() throws IOException, InterruptedException {
     task.serve(PORT, this::counted);
     task.awaitStop();
@@ -68,7 +74,10 @@ final class Site {
     }
   }
 
-  /** Clients on kept connections are told with their next answer to look for another task. */
+  /**
+   * Waits up to two seconds for open connections to close. The next response on a keep-alive
+   * connection tells the client to close it, so that the client reconnects to another task.
+   */
   private void awaitClients() throws InterruptedException {
     int phase = clients.arrive();
     try {

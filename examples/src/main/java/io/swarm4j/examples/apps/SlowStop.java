@@ -5,8 +5,8 @@ import io.swarm4j.agent.jvm.JvmTask;
 import java.time.Duration;
 
 /**
- * An application that keeps running for a while when it is told to stop, unless its time of grace
- * is shorter.
+ * A sample application that takes a given time to exit after a stop request. It is killed earlier
+ * if its stop grace period is shorter.
  */
 record SlowStop(Duration takes) implements JvmImage {
 

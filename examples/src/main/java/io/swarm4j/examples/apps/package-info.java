@@ -1,6 +1,6 @@
 /**
- * The sample applications: small programs that run as tasks, each made to show one thing that a
- * swarm does.
+ * The sample applications, which are small programs that run as tasks. Each one demonstrates one
+ * feature of a swarm. {@link io.swarm4j.examples.apps.SampleImages} lists them all.
  */
 @NullMarked
 package io.swarm4j.examples.apps;

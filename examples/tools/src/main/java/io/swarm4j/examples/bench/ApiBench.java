@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The Engine API under what large swarms ask of it: answers from 1,000 services with 10,000 tasks,
- * as a client on the same machine sees them, and events to 1,000 listeners.
+ * Benchmarks the Engine API on a large swarm. It measures the response times that a local client
+ * sees with 1,000 services and 10,000 tasks, and the delivery of an event to 1,000 listeners.
  */
 final class ApiBench {
   private static final int SERVICES = 1_000;
@@ -94,7 +94,10 @@ final class ApiBench {
         events(swarm, samples));
   }
 
-  /** The path of one on another node than that which is asked, by the beginning of its id. */
+  /**
+   * Returns the path that inspects a container by an id prefix. The container runs on a different
+   * node than the one that serves the API.
+   */
   private static String container(Swarm swarm) {
     Task task = swarm.view().tasksOn(swarm.nodes().get("w9").id()).get(0);
     return "/v1.51/containers/" + Digests.containerId(task).substring(0, 12) + "/json";
@@ -136,7 +139,7 @@ final class ApiBench {
     }
   }
 
-  /** From the request that changes a service to the last listener that has read the event. */
+  /** Measures the time from creating a service until the last listener has read the event. */
   private Measurement events(Swarm swarm, int samples) {
     List<Listener> listeners = new ArrayList<>();
     double[] each = new double[samples];
@@ -175,7 +178,7 @@ final class ApiBench {
                 .getBytes(UTF_8));
     InputStream in = new BufferedInputStream(socket.getInputStream());
     int ends = 0;
-    while (ends < 4) { // the empty line after the headers
+    while (ends < 4) { // Skip the headers, which end with an empty line.
       int c = in.read();
       ends = c == '\r' || c == '\n' ? ends + 1 : 0;
     }

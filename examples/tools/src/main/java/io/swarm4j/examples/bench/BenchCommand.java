@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code examples/run bench}: measures the engine and compares it with its targets. */
+/** The {@code bench} command. It runs benchmarks and compares the results with their targets. */
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
@@ -104,7 +104,10 @@ public final class BenchCommand implements Callable<Integer> {
     return failed ? 1 : 0;
   }
 
-  /** The named ones; without names, all that are short enough in this form. */
+  /**
+   * Returns the named benchmarks. Without names, returns all benchmarks if {@code smallest} is set,
+   * and otherwise those that run by default.
+   */
   static List<Benchmark> choose(List<String> names, boolean smallest) {
     return Stream.of(Benchmark.values())
         .filter(
@@ -113,7 +116,7 @@ public final class BenchCommand implements Callable<Integer> {
         .toList();
   }
 
-  /** The first sentence that says more than which exception wraps which. */
+  /** Returns the first message in a chain of exceptions that does more than repeat its cause. */
   static String reason(Throwable failure) {
     String message = failure.getMessage();
     Throwable cause = failure.getCause();
@@ -124,8 +127,9 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   /**
-   * What to say where something is missing, before anything starts: a gap in the figures would show
-   * only an hour later.
+   * Returns the error lines for the chosen benchmarks whose prerequisites are missing, or an empty
+   * list if all can run. This is checked before any benchmark starts, because a missing result
+   * might otherwise be noticed only an hour later.
    */
   static List<String> obstacles(List<Benchmark> chosen, Function<Benchmark, List<String>> missing) {
     List<String> lines = new ArrayList<>();

@@ -8,7 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A folder on the disk that the working directory is on, deleted at the end. */
+/**
+ * A temporary folder that is deleted when it is closed. It is created in the working directory, so
+ * that benchmarks measure that disk.
+ */
 record BenchFolder(Path path) implements AutoCloseable {
 
   static BenchFolder make() {

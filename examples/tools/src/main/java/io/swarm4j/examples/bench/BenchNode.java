@@ -21,12 +21,13 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * A node in a process of its own, for measurements: obeys commands on its standard input, each a
- * number and words; answers with the number, {@code OK} or {@code ERR}, and a text, in any order.
- * Ends with its input.
+ * A node that runs in its own process for benchmarks. It reads commands from standard input, each a
+ * line with a request number followed by words. It answers with the number, {@code OK} or {@code
+ * ERR}, and a text. Commands run concurrently, so answers can arrive in any order. The process
+ * exits when its input ends.
  */
 public final class BenchNode {
-  /** The label that counts the updates of a service. */
+  /** The service label that counts how often the service was updated. */
   private static final String COUNT = "count";
 
   private final SwarmNode node;
@@ -35,7 +36,7 @@ public final class BenchNode {
     this.node = node;
   }
 
-  /** Directory, host name. */
+  /** Starts the node. The arguments are the data directory and the host name. */
   public static void main(String[] args) throws IOException {
     SwarmNode node = builder(args).start();
     serve(node, new BenchNode(node)::obey);
@@ -45,7 +46,9 @@ public final class BenchNode {
     return SwarmNode.builder(Path.of(args[0])).hostname(args[1]).listen("127.0.0.1:0");
   }
 
-  /** Answers commands until the input ends, and then ends the node and the process. */
+  /**
+   * Executes commands until standard input ends, and then closes the node and exits the process.
+   */
   static void serve(SwarmNode node, Function<String[], String> commands) throws IOException {
     ExecutorService workers = Executors.newCachedThreadPool();
     try (node;
@@ -109,7 +112,10 @@ public final class BenchNode {
         .orElse("");
   }
 
-  /** Whether all nodes take part. */
+  /**
+   * Waits up to a minute until the given number of nodes are ready and, if they are managers,
+   * reachable. Returns whether that happened in time.
+   */
   private boolean complete(int nodes) {
     return node.swarm()
         .await(

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A {@link BenchNode} that runs. Thread-safe. */
+/** Runs a {@link BenchNode} as a child process and sends it commands. This class is thread-safe. */
 final class BenchProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 90;
 
@@ -29,15 +29,17 @@ final class BenchProcess implements AutoCloseable {
   private volatile Running running;
 
   /**
-   * Starts a node that keeps its state in {@code folder}.
+   * Starts a node that keeps its state in a subdirectory of {@code folder}.
    *
-   * @param flags for its JVM
+   * @param flags the options for the node's JVM
    */
   BenchProcess(Path folder, String name, List<String> flags) {
     this(BenchNode.class, folder, name, flags);
   }
 
-  /** The same with another main class. */
+  /**
+   * Starts a node with the given main class, which must follow the protocol of {@link BenchNode}.
+   */
   BenchProcess(Class<?> main, Path folder, String name, List<String> flags) {
     this.name = name;
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -68,32 +70,37 @@ final class BenchProcess implements AutoCloseable {
     return name;
   }
 
-  /** The processor time that this life has used. */
+  /** Returns the CPU time that the process has used since it last started. */
   Duration processorTime() {
     return running.process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  /** Zero where the system does not tell. */
+  /**
+   * Returns the resident memory of the process, or zero if the operating system does not report it.
+   */
   double residentMegabytes() throws IOException {
     return FootprintBench.megabytes(running.process.toHandle());
   }
 
-  /** Starts it once more after it was killed. */
+  /** Starts the process again after it was killed. */
   void restart() {
     running = launch();
   }
 
-  /** Has it obey; fails with what it answers if it refuses, or if it ends before it answers. */
+  /**
+   * Sends a command and returns the future answer. The future fails if the node reports an error or
+   * exits before it answers.
+   */
   CompletableFuture<String> ask(String words) {
     return running.ask(numbers.incrementAndGet(), words);
   }
 
-  /** Waits for the answer. */
+  /** Sends a command and waits up to 90 seconds for the answer. */
   String get(String words) {
     return ask(words).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  /** As {@code kill -9}; waits for its end. */
+  /** Kills the process, like {@code kill -9}, and waits for it to exit. */
   void kill() {
     running.process.destroyForcibly().onExit().join();
   }
@@ -103,7 +110,7 @@ final class BenchProcess implements AutoCloseable {
     kill();
   }
 
-  /** One life of the process. */
+  /** One run of the child process, with the commands that it has not answered yet. */
   private static final class Running {
     private final Process process;
     private final PrintWriter in;
@@ -141,7 +148,7 @@ final class BenchProcess implements AutoCloseable {
           }
         }
       } catch (IOException gone) {
-        // it was killed
+        // The process was killed.
       }
       ended = true;
       failAll();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** What {@code examples/run bench} can measure, in the order in which it does. */
+/** The benchmarks that {@code examples/run bench} offers, in the order in which they run. */
 enum Benchmark {
   START(StartBench::run),
   CREATE(CreateBench::run),
@@ -48,12 +48,15 @@ enum Benchmark {
     this.programs = List.of(programs);
   }
 
-  /** As it is typed: {@code sim-day}. */
+  /** Returns the name that selects this benchmark on the command line, such as {@code sim-day}. */
   String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Whether it runs only when it is named, since it takes long, or makes more than files. */
+  /**
+   * Returns whether this benchmark runs only when it is named explicitly, because it takes long or
+   * creates more than files on this machine.
+   */
   boolean isOnRequest() {
     return this == DOCKER
         || this == NODE
@@ -65,7 +68,7 @@ enum Benchmark {
         || this == LOSS_DRAIN;
   }
 
-  /** What it needs and this machine does not have. */
+  /** Returns the prerequisites of this benchmark that this machine lacks. */
   List<String> missing() {
     List<String> missing = new ArrayList<>();
     programs.stream()

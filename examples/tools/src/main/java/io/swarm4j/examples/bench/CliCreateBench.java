@@ -8,11 +8,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How soon {@code docker service create} returns with a node that has just started, and with
- * Docker's own swarm mode on an engine of the same kind, in turns.
+ * Measures how long {@code docker service create} takes against a newly started Swarm4J node and
+ * against Docker's swarm mode. Both use the same kind of engine and are measured alternately.
  */
 final class CliCreateBench {
-  /** A name under which a pull is refused at once: Docker asks the registry before each task. */
+  /**
+   * An image name whose registry refuses connections immediately. Docker contacts the registry
+   * before it starts each task.
+   */
   private static final String IMAGE = "127.0.0.1:1/customer";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -27,9 +30,10 @@ final class CliCreateBench {
   }
 
   /**
-   * Measures on a bed of two hosts.
+   * Runs the benchmark on a test bed with two hosts. Docker's swarm mode is set up on the second
+   * host.
    *
-   * @param socket of the node on the first; Docker's swarm gets the second
+   * @param socket the Engine API socket of the Swarm4J node on the first host
    */
   static List<Measurement> run(TestBed bed, Path socket, Extent extent) {
     bed.docker(0, "tag", "swarm4j/customer", IMAGE);
@@ -53,7 +57,10 @@ final class CliCreateBench {
     return new Measurement("node: " + name, "of Docker's", ratios, false, 1, reference);
   }
 
-  /** Milliseconds until the command returns; then waits until the task runs. */
+  /**
+   * Creates a service and returns how many milliseconds the command took. Before it returns, the
+   * method waits until the service's task is running.
+   */
   private double create(String host, String option) {
     String name = "web" + services++;
     long begin = System.nanoTime();

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Committed updates of objects by three managers in this JVM beside the puts of three etcd
- * processes, all on one disk, in turns: windows of 1, 64 and 1,024 writes under way, of 256 bytes
- * and 4 KiB. Then the same for transactions with one record, through the public API.
+ * Compares the commits of three managers in this JVM with the puts of three etcd processes. Both
+ * use the same disk and are measured alternately, with 1, 64 and 1,024 concurrent writes of 256
+ * bytes and 4 KiB. The benchmark then compares single-record transactions through the public API in
+ * the same way, at 256 bytes.
  */
 final class CommitBench {
   private static final int[] WINDOWS = {1, 64, 1024};

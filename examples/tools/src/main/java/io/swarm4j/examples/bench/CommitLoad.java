@@ -6,17 +6,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What a closed loop of writes measured.
+ * The result of writing to a {@link CommitTarget} with a fixed number of concurrent writes.
  *
- * @param perSecond confirmed writes a second
- * @param medianMicros median latency
- * @param p99Micros latency that one of a hundred writes exceeds
+ * @param perSecond the confirmed writes per second
+ * @param medianMicros the median latency
+ * @param p99Micros the 99th percentile of the latency
  */
 record CommitLoad(double perSecond, double medianMicros, double p99Micros) {
   private static final int KEYS = 1_000;
   private static final int MAX_COUNT = 2_000_000;
 
-  /** Keeps {@code window} writes of {@code bytes} each under way for a while. */
+  /**
+   * Keeps {@code window} writes of {@code bytes} each in flight for the given number of seconds,
+   * and returns the result.
+   */
   static CommitLoad run(CommitTarget target, int window, int bytes, double seconds) {
     byte[] value = new byte[bytes];
     long[] nanos = new long[MAX_COUNT];

@@ -2,10 +2,16 @@ package io.swarm4j.examples.bench;
 
 import java.util.concurrent.CompletionStage;
 
-/** Three members of a replicated store on this machine. */
+/**
+ * A replicated store on this machine, normally with three members, whose write performance a
+ * benchmark measures.
+ */
 interface CommitTarget extends AutoCloseable {
 
-  /** Writes a value under a key; completes once a majority has it on disk. */
+  /**
+   * Writes a value under a key. The result completes once a majority of the members has the value
+   * on disk.
+   */
   CompletionStage<?> put(int key, byte[] value);
 
   @Override

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A program that a benchmark compares, in a process of its own, so that its CPU time can be told
- * apart. Ends with {@link #close}.
+ * A program that a benchmark runs in a separate process, so that its CPU time can be measured
+ * separately. {@link #close} terminates the process.
  */
 final class ComparedProcess implements AutoCloseable {
   private static final double SECONDS_PER_TICK = 0.01;
@@ -27,7 +27,7 @@ final class ComparedProcess implements AutoCloseable {
     return Files.isExecutable(Path.of(program));
   }
 
-  /** Starts a program whose output is of no interest. */
+  /** Starts a program and discards its output. */
   static ComparedProcess start(String... command) {
     try {
       return new ComparedProcess(
@@ -40,7 +40,7 @@ final class ComparedProcess implements AutoCloseable {
     }
   }
 
-  /** Starts another JVM, and waits for the first line of its output. */
+  /** Starts a main class in a new JVM, and waits for its first line of output. */
   static ComparedProcess java(Class<?> program, String... args) {
     List<String> command =
         new ArrayList<>(
@@ -67,7 +67,7 @@ final class ComparedProcess implements AutoCloseable {
     }
   }
 
-  /** Runs a program to its end and returns what it wrote. */
+  /** Runs a program to completion, and returns its standard output and error output combined. */
   static String run(String... command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -82,7 +82,7 @@ final class ComparedProcess implements AutoCloseable {
     }
   }
 
-  /** CPU time so far, user and system, its children included. */
+  /** Returns the user and system CPU time of the process and its running descendants so far. */
   double cpuSeconds() {
     return process
         .toHandle()
@@ -92,7 +92,7 @@ final class ComparedProcess implements AutoCloseable {
         .reduce(cpuSeconds(process.pid()), Double::sum);
   }
 
-  /** Memory in use by the process, in KiB; 0 if it has ended. */
+  /** Returns the resident memory of the process in KiB, or 0 if it has exited. */
   long residentKib() {
     try {
       return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()

@@ -7,9 +7,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
- * Increments a counter of its own by way of one manager after another, and checks each answer:
- * because it is the only writer, its value is one more than at the last answer, plus at most the
- * number of increments since whose fate is unknown. Less is a lost write, more a repeated one.
+ * Repeatedly increments a counter and checks every answer for lost or duplicated writes. It
+ * switches to the next manager whenever a request fails.
+ *
+ * <p>This is the counter's only writer. Each answer must therefore exceed the previous one by one,
+ * plus at most the number of increments in between whose outcome is unknown. A lower value means a
+ * lost write, and a higher value a duplicated one.
  */
 final class CountingWriter implements Runnable {
   private static final int TIMEOUT_SECONDS = 60;
@@ -26,11 +29,11 @@ final class CountingWriter implements Runnable {
   private long repeated;
 
   /**
-   * Writes a counter.
+   * Creates a writer for the counter stored in the named service.
    *
-   * @param first the manager that is asked first, an index
-   * @param acknowledged gets when an increment was asked for and when it was confirmed, in
-   *     nanoseconds of {@link System#nanoTime}
+   * @param first the index of the manager that receives the first request
+   * @param acknowledged receives the {@link System#nanoTime} at which each confirmed increment was
+   *     sent and at which it was confirmed
    */
   CountingWriter(
       String counter, List<BenchProcess> managers, int first, BiConsumer<Long, Long> acknowledged) {
@@ -69,7 +72,7 @@ final class CountingWriter implements Runnable {
     unknown = 0;
   }
 
-  /** Increments once more, and so compares with what the leader has in the end. */
+  /** Increments the counter one last time, to check its final value. */
   void checkEnd(BenchProcess any) {
     check(Long.parseLong(any.get("increment " + counter)));
   }
@@ -78,17 +81,17 @@ final class CountingWriter implements Runnable {
     stopped.set(true);
   }
 
-  /** Confirmed increments. */
+  /** Returns the number of confirmed increments. */
   synchronized long writes() {
     return writes;
   }
 
-  /** Confirmed increments that are not there. */
+  /** Returns the number of confirmed increments that were later found missing. */
   synchronized long lost() {
     return lost;
   }
 
-  /** Increments that were applied more than once. */
+  /** Returns the number of increments that were applied more than once. */
   synchronized long repeated() {
     return repeated;
   }

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** One service with one task, from {@code create} to RUNNING, on an idle in-JVM swarm. */
+/**
+ * Measures the time from creating a service with one task until the task is running, on an idle
+ * swarm in this JVM.
+ */
 final class CreateBench {
   private static final int CREATES = 300;
   private static final int WARM_UP = 600;
@@ -39,7 +42,10 @@ final class CreateBench {
         .start();
   }
 
-  /** Milliseconds of each of some creations, the shortest first. */
+  /**
+   * Creates and removes a service {@code count} times, and returns the milliseconds until its task
+   * was running, in ascending order.
+   */
   static double[] measure(Swarm swarm, int count) {
     double[] each = new double[count];
     for (int i = 0; i < count; i++) {

@@ -30,12 +30,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names looked up over UDP by dnsperf, at ours and at those of dnsmasq and unbound that are
- * installed: 10,000 names, each server with one thread in a process of its own, in turns.
+ * Uses dnsperf to compare the Swarm4J name server with dnsmasq and unbound, if they are installed.
+ * Each server has 10,000 names and runs with one thread in its own process. The servers are queried
+ * over UDP, one after another.
  */
 final class DnsBench {
   private static final int NAMES = 10_000;
-  private static final int FIRST_PORT = 15_353; // below those that connections are given
+  private static final int FIRST_PORT = 15_353; // The port is below the ephemeral range.
   private static final int SECONDS = 3;
   private static final Pattern COMPLETED = Pattern.compile("Queries completed:\\s+(\\d+)");
   private static final Pattern LOST = Pattern.compile("Queries lost:\\s+(\\d+)");
@@ -99,7 +100,7 @@ final class DnsBench {
     contenders.add(new Contender(name, FIRST_PORT + contenders.size(), peer));
   }
 
-  /** A server, and what was measured at it. */
+  /** A name server under test, with its samples. */
   private static final class Contender {
     final String name;
     final int port;
@@ -235,11 +236,13 @@ final class DnsBench {
     return Double.parseDouble(matcher.group(1));
   }
 
-  /** Our server, alone in its process. */
+  /** Runs the Swarm4J name server in its own process. */
   static final class Server {
     private Server() {}
 
-    /** Serves until its standard input ends. */
+    /**
+     * Serves names until standard input ends. The arguments are the port and the number of names.
+     */
     public static void main(String[] args) throws Exception {
       Ids ids = new Ids(Chance.seeded(1));
       Network network =
@@ -266,7 +269,7 @@ final class DnsBench {
         server.listen(Map.of(address, List.of(network.id()))).toCompletableFuture().join();
         System.out.println("ready");
         while (System.in.read() >= 0) {
-          // nothing is ever said
+          // No input is expected. The loop only waits for the end of the stream.
         }
       }
     }

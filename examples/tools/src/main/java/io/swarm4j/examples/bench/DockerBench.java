@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Containers on one Docker Engine, asked for by the same commands of Docker's own swarm mode and of
- * this engine, in turn; the figures are ours divided by Docker's. A step begins with the command
- * and ends when every task runs, or its container is gone.
+ * Compares Swarm4J with Docker's swarm mode by running the same docker commands against each,
+ * alternately and on the same Docker Engine. The results are Swarm4J's times divided by Docker's.
+ * Each step is timed from the command until all tasks are running or their containers are gone.
  */
 final class DockerBench {
   private static final String BED_NAME = "docker-bench";
 
-  /** A name under which a pull is refused at once: Docker asks the registry before each task. */
+  /**
+   * An image name whose registry refuses connections immediately. Docker contacts the registry
+   * before it starts each task.
+   */
   private static final String IMAGE = "127.0.0.1:1/customer";
 
   private static final int[] SIZES = {1, 20, 50};
@@ -73,7 +76,10 @@ final class DockerBench {
     }
   }
 
-  /** How long a step took both, in milliseconds. */
+  /**
+   * The milliseconds that one step took with Docker's swarm mode ({@code reference}) and with
+   * Swarm4J ({@code ours}).
+   */
   private record Pair(double reference, double ours) {}
 
   private static Map<String, Pair> round(int size, DockerSide reference, DockerSide ours) {
@@ -128,7 +134,10 @@ final class DockerBench {
             pairs.stream().mapToDouble(Pair::reference).average().orElse(0)));
   }
 
-  /** What orchestration adds to the engine's own work, which both sides have to wait for. */
+  /**
+   * Measures the overhead of orchestration, by comparing the creation of a service with starting
+   * the same number of containers directly on the engine.
+   */
   private static Measurement besideTheEngineAlone(
       int size, EngineAlone alone, DockerSide ours, int samples) {
     double[] ratios = new double[samples];
@@ -142,7 +151,10 @@ final class DockerBench {
         "docker: " + size + " replicas, create", "x of the engine alone", ratios, false, 1.25, "");
   }
 
-  /** CPU time of this whole JVM, manager and agent, beside containers that do nothing. */
+  /**
+   * Measures the CPU usage of this JVM, which contains the manager and the agent, first without
+   * containers and then with idle ones.
+   */
   private static List<Measurement> idle(DockerSide ours, Extent extent) {
     int many = extent.of(MANY, 2);
     Measurement alone = idleBeside(0, extent);
@@ -159,7 +171,7 @@ final class DockerBench {
     int millis = extent.of(IDLE_MILLIS, 100);
     System.err.println("docker: idle beside " + containers + " containers");
     try {
-      Thread.sleep(extent.of(5_000, 100)); // what followed from the start is over
+      Thread.sleep(extent.of(5_000, 100)); // Let the activity from the start subside.
       for (int i = 0; i < percent.length; i++) {
         long before = system.getProcessCpuTime();
         Thread.sleep(millis);

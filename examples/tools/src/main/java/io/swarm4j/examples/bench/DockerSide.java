@@ -16,15 +16,18 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A swarm as its user has it: the docker command line changes it, and the Engine API tells when the
- * change is done.
+ * Operates one service on a swarm, as a user would. It makes changes with the docker CLI, and polls
+ * the Engine API until they are complete.
  */
 final class DockerSide implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(10);
 
-  /** As the docker command line has it when it waits for a service. */
+  /**
+   * The maximum poll interval, which is the interval that the docker CLI uses when it waits for a
+   * service.
+   */
   private static final Duration MAX_PAUSE = Duration.ofMillis(200);
 
   private final String address;
@@ -34,9 +37,11 @@ final class DockerSide implements AutoCloseable {
   private final DockerHttpClient engine;
 
   /**
-   * Of the swarm that answers at {@code address}, whose containers are on {@code engine}.
+   * Creates a client for a swarm.
    *
-   * @param name of the service that it is worked on with
+   * @param address the address of the swarm's Engine API
+   * @param engine the address of the Docker Engine that runs the swarm's containers
+   * @param name the name of the service to operate on
    */
   DockerSide(String address, String engine, String name, String image) {
     this.address = address;
@@ -50,7 +55,7 @@ final class DockerSide implements AutoCloseable {
     return new ZerodepDockerHttpClient.Builder().dockerHost(URI.create(address)).build();
   }
 
-  /** Until every task of a new service runs. */
+  /** Creates the service and waits until all its tasks are running. */
   void create(int replicas) {
     docker(
         "service create -d --no-resolve-image --update-parallelism 0 --update-monitor 1ms --name "
@@ -62,7 +67,9 @@ final class DockerSide implements AutoCloseable {
     await(() -> running() == replicas);
   }
 
-  /** Until every task is replaced by one with another environment. */
+  /**
+   * Adds an environment variable to the service and waits until all its tasks have been replaced.
+   */
   void update(int replicas) {
     docker("service update -d --no-resolve-image --env-add A=b " + name);
     await(() -> isUpdated() && running() == replicas);
@@ -72,13 +79,13 @@ final class DockerSide implements AutoCloseable {
     return get(swarm, "/services/" + name).at("/UpdateStatus/State").asText().equals("completed");
   }
 
-  /** Until as many tasks run, and no container but theirs is left. */
+  /** Scales the service, and waits until exactly that many tasks and containers are running. */
   void scale(int replicas) {
     docker("service scale -d " + name + "=" + replicas);
     await(() -> running() == replicas && containers() == replicas);
   }
 
-  /** Until no container of the service runs. */
+  /** Removes the service and waits until none of its containers is running. */
   void remove() {
     docker("service rm " + name);
     await(() -> containers() == 0);
@@ -139,7 +146,10 @@ final class DockerSide implements AutoCloseable {
     }
   }
 
-  /** Short beside the wait, which each look lengthens by the CPU that it takes. */
+  /**
+   * Returns a poll interval that is short compared with the time waited so far. The interval grows
+   * because each poll uses CPU time and so prolongs the wait.
+   */
   private static Duration pauseAfter(Duration waited) {
     Duration part = waited.dividedBy(20);
     if (part.compareTo(MIN_PAUSE) < 0) {

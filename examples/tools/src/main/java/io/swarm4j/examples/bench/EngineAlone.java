@@ -12,7 +12,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Containers without an orchestrator: what an engine needs at least, in several threads. */
+/**
+ * Starts containers directly on a Docker Engine from several threads. This gives the minimum time
+ * that any orchestrator needs.
+ */
 final class EngineAlone implements AutoCloseable {
   private static final int THREADS = 8;
   private static final Map<String, String> LABEL = Map.of("docker-bench", "alone");
@@ -33,7 +36,7 @@ final class EngineAlone implements AutoCloseable {
             new ZerodepDockerHttpClient.Builder().dockerHost(config.getDockerHost()).build());
   }
 
-  /** Until all are started. */
+  /** Creates and starts {@code count} containers, and waits until all have started. */
   void create(int count) {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     for (int i = 0; i < count; i++) {

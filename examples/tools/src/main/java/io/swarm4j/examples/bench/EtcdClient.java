@@ -18,7 +18,10 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/** The two calls of etcd's API that a measurement needs, with their messages as bytes. */
+/**
+ * A minimal gRPC client for etcd's Put and Status calls, which encodes and decodes the messages
+ * without generated code.
+ */
 final class EtcdClient implements AutoCloseable {
   private static final MethodDescriptor<byte[], byte[]> PUT = method("etcdserverpb.KV/Put");
   private static final MethodDescriptor<byte[], byte[]> STATUS =
@@ -66,13 +69,16 @@ final class EtcdClient implements AutoCloseable {
 
           @Override
           public void onCompleted() {
-            // onNext came before
+            // onNext has already completed the future.
           }
         });
     return done;
   }
 
-  /** Whether this member says that it leads: its own id is that of the leader. */
+  /**
+   * Returns whether this etcd member reports itself as the leader. Returns false if it does not
+   * respond.
+   */
   boolean leads() {
     try {
       byte[] reply =

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three etcd processes on loopback with their own defaults, asked through gRPC at their leader. */
+/**
+ * Runs three etcd processes with default settings on the loopback interface, and writes to their
+ * leader over gRPC.
+ */
 final class EtcdTarget implements CommitTarget {
   private static final int MEMBERS = 3;
   private static final int START_SECONDS = 30;
@@ -102,10 +105,10 @@ final class EtcdTarget implements CommitTarget {
   }
 
   /**
-   * Kills the leader, and writes through another member until a write is confirmed. etcd drops a
-   * write that goes to the dead leader, so a new one is sent every few milliseconds.
+   * Kills the leader, and writes through another member until a write is confirmed. A new write is
+   * sent every few milliseconds, because etcd drops writes that are forwarded to the dead leader.
    *
-   * @return the seconds from the kill to the confirmation
+   * @return the seconds from the kill to the first confirmation
    */
   double killLeader() {
     EtcdClient survivor = clients.get((leader + 1) % MEMBERS);

@@ -1,14 +1,15 @@
 package io.swarm4j.examples.bench;
 
 /**
- * How much a benchmark does.
+ * The size of a benchmark run.
  *
- * @param samples samples of each figure, after the warm-up
- * @param smallest whether it shall only show that it works, as quickly as it can
+ * @param samples the number of samples of each measurement, not counting the warm-up
+ * @param smallest whether the run should only show, as quickly as possible, that the benchmark
+ *     works
  */
 record Extent(int samples, boolean smallest) {
 
-  /** A number of things, or a time. */
+  /** Returns {@code least} for a smallest run, and otherwise {@code usual}. */
   int of(int usual, int least) {
     return smallest ? least : usual;
   }

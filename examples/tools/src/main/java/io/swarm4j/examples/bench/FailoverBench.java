@@ -11,10 +11,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /**
- * Three managers, each a process, of which the leading one is killed again and again while six
- * clients write by way of all three: how long until a write that was asked for after the kill is
- * confirmed, and whether each confirmed write was applied exactly once. Where etcd is installed,
- * three idle members with its defaults then lose their leader, too.
+ * Measures leader failover with three managers that run as separate processes. The leader is killed
+ * repeatedly while six clients write through all managers. The benchmark measures the time until a
+ * write sent after the kill is confirmed, and checks that each confirmed write was applied exactly
+ * once. If etcd is installed, it also measures the failover of three idle etcd members with default
+ * settings.
  */
 final class FailoverBench {
   private static final int KILLS_PER_SAMPLE = 10;
@@ -22,22 +23,23 @@ final class FailoverBench {
   private static final int MANAGERS = 3;
   private static final int WRITERS = 6;
   private static final int LOAD_MILLIS = 1000;
-  private static final int COMPLETE_TRIES = 3; // of a minute each, for a busy machine
+  // Each try waits a minute, to allow for a busy machine.
+  private static final int COMPLETE_TRIES = 3;
   private static final int CATCH_UP_MILLIS = 50;
   private static final int CATCH_UP_SECONDS = 120;
 
   private final List<BenchProcess> managers = new ArrayList<>();
   private final List<CountingWriter> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
-  private int survivor; // an index of a manager that knows who leads
+  private int survivor; // The index of a manager that was not killed last, and so knows the leader.
   private final AtomicReference<Kill> open = new AtomicReference<>();
 
   /**
-   * One kill.
+   * One kill of the leader. The times are values of {@link System#nanoTime}.
    *
-   * @param begun when it was asked for
-   * @param done when the process was gone: a write that was asked for later is one for the next
-   *     leader
+   * @param begun when the kill was requested
+   * @param done when the process had exited, so that any later write must go to the next leader
+   * @param recovered completes with the seconds from {@code begun} until such a write is confirmed
    */
   private record Kill(long begun, long done, CompletableFuture<Double> recovered) {}
 
@@ -162,7 +164,7 @@ final class FailoverBench {
     return seconds;
   }
 
-  /** Until a manager that was started again has all that another one had by then. */
+  /** Waits until a restarted manager has reached the revision that a surviving manager has now. */
   private void awaitCaughtUp(BenchProcess restarted) {
     long there = revision(managers.get(survivor));
     long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(CATCH_UP_SECONDS);
@@ -171,7 +173,7 @@ final class FailoverBench {
         if (revision(restarted) >= there) {
           return;
         }
-      } catch (CompletionException refused) { // it says so while it is far behind
+      } catch (CompletionException refused) { // A manager rejects reads while it is far behind.
         if (System.nanoTime() > limit) {
           throw refused;
         }

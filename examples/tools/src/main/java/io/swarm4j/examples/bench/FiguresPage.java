@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The table of figures in a page of the documentation: each figure rounded and beside its peer,
- * with the day on which it was measured. The page chooses the figures: a run replaces the rows that
- * it has measured, and adds rows only to an empty table.
+ * Updates the table of benchmark results in a Markdown page. Each row shows a rounded result, that
+ * of a comparable program, and the date of the measurement. The page determines which results
+ * appear. An update replaces existing rows, and adds rows only if the table is empty.
  */
 final class FiguresPage {
   private static final String BEGIN = "<!-- figures -->";
@@ -27,9 +27,9 @@ final class FiguresPage {
   private FiguresPage() {}
 
   /**
-   * Writes figures into the table of a page.
+   * Writes benchmark results into the table of a page.
    *
-   * @throws IllegalArgumentException if the page has no such table
+   * @throws IllegalArgumentException if the page lacks the comments that mark the table
    */
   static void update(Path page, List<Measurement> figures, LocalDate day) throws IOException {
     List<String> lines = Files.readAllLines(page);
@@ -69,7 +69,10 @@ final class FiguresPage {
         day + " |");
   }
 
-  /** The machine in words: what a reader needs to compare figures. */
+  /**
+   * Returns a one-line description of this machine's CPUs, memory, operating system and Java
+   * version.
+   */
   static String machine() throws IOException {
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();

@@ -5,13 +5,15 @@ import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
 
-/** The smallest program with a swarm: tells what processor time it has used for its first task. */
+/**
+ * A minimal program that starts a swarm and one task, and then prints the CPU time that its process
+ * has used.
+ */
 final class FirstTask {
   static final String ANSWER = "milliseconds: ";
 
   private FirstTask() {}
 
-  /** Needs nothing. */
   public static void main(String[] args) {
     try (Swarm swarm = Swarm.builder().image("idle", task -> task.awaitStop()).start()) {
       swarm.services().create(ServiceSpec.of("web", "idle"));

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The processor time that a program needs for its first running task in a new JVM, without and with
- * an archive of its classes. It has only the jars on its class path that the embedded swarm needs.
+ * Measures the CPU time that a new JVM needs to get its first task running, with and without a
+ * class data sharing archive. The class path contains only the jars that an embedded swarm needs.
  */
 final class FirstTaskBench {
   private static final Pattern NEEDED =
@@ -56,7 +56,10 @@ final class FirstTaskBench {
     return new Measurement(name, "classes", count, false, Measurement.NO_TARGET, "");
   }
 
-  /** The JVM's line for each class that the first task needs beyond the JDK's own archive. */
+  /**
+   * Returns the JVM's log line for each class that is loaded until the first task runs, excluding
+   * classes from the JDK's default archive.
+   */
   private static List<String> loadedClasses(String classPath) {
     return launch(classPath, "-Xlog:class+load")
         .lines()
@@ -80,7 +83,10 @@ final class FirstTaskBench {
     return Double.parseDouble(answer.group(1));
   }
 
-  /** Of jars alone: classes from folders are not archived. */
+  /**
+   * Returns a class path that consists only of jars. Class directories are packed into jars in
+   * {@code folder}, because the JVM does not archive classes from directories.
+   */
   private static String classPath(Path folder) {
     List<String> entries = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

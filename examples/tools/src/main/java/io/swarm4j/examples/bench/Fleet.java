@@ -43,9 +43,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Many workers in one process, to load managers with. Each has an identity, a certificate, a TLS
- * connection and a session of its own, and runs simulated tasks; all share a few threads. They
- * receive their network state, but count it instead of decoding it.
+ * Runs many workers in one process to put load on managers. Each worker has its own identity,
+ * certificate, TLS connection and session, and runs simulated tasks. All workers share a few
+ * threads. They receive their network state, but only count its bytes instead of applying it.
  */
 final class Fleet implements AutoCloseable {
   private static final Duration CALL = Duration.ofSeconds(60);
@@ -66,10 +66,18 @@ final class Fleet implements AutoCloseable {
   private long bytes;
   private volatile long lastTold = System.nanoTime();
 
-  /** The messages that workers have got, without heartbeats and before TLS. */
+  /**
+   * The messages that the workers have received, excluding heartbeat responses.
+   *
+   * @param workers the number of workers that received a message
+   * @param bytes the total size of the messages, without TLS overhead
+   */
   record Traffic(int workers, long bytes) {}
 
-  /** Joins more nodes through the leader; they have no session yet. */
+  /**
+   * Joins {@code count} workers through the leader. They do not open their sessions until {@link
+   * #start} is called.
+   */
   void join(String joinToken, String leader, int count) {
     JoinToken token = JoinToken.parse(joinToken);
     try (ManagerClient client = new ManagerClient(NodeTls.joining(token, time), connections, "")) {
@@ -123,9 +131,10 @@ final class Fleet implements AutoCloseable {
   }
 
   /**
-   * Skips an attempt while this process is behind with earlier ones. Real machines answer a
-   * handshake at once; here thousands would wait for each other's turn on two threads, and all time
-   * out. Attempts that wait for a manager are not limited.
+   * Connects a worker to a manager, or rejects the attempt while this process has a backlog of
+   * earlier attempts. Real machines handle their handshakes in parallel, but here thousands would
+   * queue on two threads and all time out. Attempts that are waiting for a manager do not count
+   * toward the backlog.
    */
   private Managers.Link attempt(Managers remote, Consumer<ToNode> receiver, Runnable closed) {
     if (backlog.get() >= MAX_BACKLOG) {
@@ -157,7 +166,7 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  /** Since the last call. */
+  /** Returns the traffic since the previous call, and resets the counters. */
   synchronized Traffic takeTraffic() {
     Traffic traffic = new Traffic(told.size(), bytes);
     told.clear();
@@ -169,12 +178,15 @@ final class Fleet implements AutoCloseable {
     return System.nanoTime() - lastTold > span.toNanos();
   }
 
-  /** The workers that have opened a session since {@link #forgetSessions}. */
+  /**
+   * Returns the number of workers that have opened a session since the last call of {@link
+   * #forgetSessions}.
+   */
   int sessions() {
     return registered.size();
   }
 
-  /** Sessions that had to be opened again, though their leader lived. */
+  /** Returns how often a worker had to reopen its session although the leader was still alive. */
   int lostSessions() {
     return repeated.get();
   }
@@ -183,12 +195,12 @@ final class Fleet implements AutoCloseable {
     registered.clear();
   }
 
-  /** All nodes open their sessions, at the same moment. */
+  /** Starts all workers, so that they open their sessions at the same time. */
   void start() {
     agents.forEach(Agent::start);
   }
 
-  /** Cuts all connections, as if the machines had failed. */
+  /** Closes all connections abruptly, as if the workers' machines had failed. */
   @Override
   public void close() {
     loop.close();

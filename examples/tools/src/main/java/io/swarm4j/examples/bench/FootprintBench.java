@@ -16,13 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The resident memory and the idle processor time of an installed manager and worker with their
- * Docker Engines, beside a manager and a worker of Docker's swarm mode. The four hosts run the same
- * number of containers at the same time; the containers and their shims do not count. The nodes are
- * sized as on servers with 1 GB.
+ * Compares the resident memory and idle CPU usage of an installed Swarm4J manager and worker,
+ * including their Docker Engines, with those of a manager and a worker in Docker's swarm mode. All
+ * four hosts run the same number of containers at the same time. The containers and their shims are
+ * not counted. The nodes' JVMs are sized as on a server with 1 GB of memory.
  */
 final class FootprintBench {
-  /** A name under which a pull is refused at once: both ask the registry before each task. */
+  /**
+   * An image name whose registry refuses connections immediately. Both orchestrators contact the
+   * registry before they start each task.
+   */
   private static final String IMAGE = "127.0.0.1:1/customer";
 
   private static final List<String> SMALL_SERVER = List.of("env", "JDK_JAVA_OPTIONS=-XX:MaxRAM=1g");
@@ -120,7 +123,10 @@ final class FootprintBench {
         .beside("Docker", new Measurement(name, unit, docker, false, Measurement.NO_TARGET, ""));
   }
 
-  /** The samples of one host: of its programs, and of their children, such as containerd. */
+  /**
+   * Samples the memory and CPU usage of one host's programs and their child processes, such as
+   * containerd.
+   */
   private static final class Meter {
     private final List<ProcessHandle> programs;
     private final double[] memory;
@@ -152,7 +158,10 @@ final class FootprintBench {
       }
     }
 
-    /** With those of the children that have ended, which is where nft and ip show. */
+    /**
+     * Returns the CPU time of the processes in clock ticks. It includes children that have exited,
+     * which accounts for short-lived commands such as nft and ip.
+     */
     private long ticks() throws IOException {
       long sum = 0;
       for (ProcessHandle process : processes) {
@@ -172,7 +181,10 @@ final class FootprintBench {
         .sum();
   }
 
-  /** None for a process that has ended. */
+  /**
+   * Returns the lines of a process's file in {@code /proc}, or an empty list if the process has
+   * exited.
+   */
   private static List<String> lines(ProcessHandle process, String file) throws IOException {
     try {
       return Files.readAllLines(Path.of("/proc/" + process.pid(), file), ISO_8859_1);

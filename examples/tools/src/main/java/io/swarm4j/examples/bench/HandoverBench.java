@@ -11,8 +11,9 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
- * Three copies of an application with a singleton and 16 shards: how long their work stands still
- * when one is killed or terminated, and what an idle one costs. Every second try hits the leader.
+ * Benchmarks a cluster of three application processes with a singleton and 16 shards. It measures
+ * how long work is interrupted when a member is killed or terminated, and how much CPU an idle
+ * member uses. Every second kill or termination hits the leader.
  */
 final class HandoverBench {
   private static final Duration MIN_DURATION = Duration.ofSeconds(2);
@@ -25,7 +26,7 @@ final class HandoverBench {
 
   private HandoverBench() {}
 
-  /** One way to end a member; returns the time that is measured. */
+  /** A way to stop a member, which returns how long its work was interrupted. */
   private interface End {
     Duration of(int member) throws InterruptedException;
   }
@@ -77,7 +78,8 @@ final class HandoverBench {
     for (int i = 0; i < count; i++) {
       int leader = cluster.leader();
       int member = i % 2 == 0 ? leader : leader % MemberCluster.MEMBERS + 1;
-      Thread.sleep(ThreadLocalRandom.current().nextInt(500, 1000)); // any moment between heartbeats
+      // Pick a random moment between two heartbeats.
+      Thread.sleep(ThreadLocalRandom.current().nextInt(500, 1000));
       seconds[i] = end.of(member).toNanos() / 1e9;
       cluster.restart(member);
       cluster.awaitShares();
@@ -85,7 +87,10 @@ final class HandoverBench {
     return seconds;
   }
 
-  /** One sample for each member, after as long again for the compiler. */
+  /**
+   * Measures the CPU usage of each idle member. It first waits for as long as the measurement
+   * takes, so that the JIT compiler can finish.
+   */
   private static Measurement idle(MemberCluster cluster, Duration failover, Extent extent)
       throws InterruptedException {
     int millis = extent.of(IDLE_MILLIS, 100);

@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How long after a task has said that it is not ready it still gets a new connection, at any of
- * three nodes, each of which is asked a thousand times a second.
+ * Measures how long a task keeps receiving new connections after it has reported itself unhealthy.
+ * Clients connect through each of three nodes about a thousand times per second.
  */
 final class HealthBench implements AutoCloseable {
   private static final int PORT = 7000;

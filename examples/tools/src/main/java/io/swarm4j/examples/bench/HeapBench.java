@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Heap that a running task takes in the store, with all indexes, at a million tasks over 10,000
- * nodes; and heap that a shard takes in manager and agent together, without its thread's stack.
+ * Measures the heap usage of a running task in the store, including all indexes, with a million
+ * tasks on 10,000 nodes. It also measures the heap usage of a shard in the manager and the agent
+ * together, excluding its thread's stack.
  */
 final class HeapBench {
   private HeapBench() {}

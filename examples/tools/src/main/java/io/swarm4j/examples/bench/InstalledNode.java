@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 /**
  * A node that {@code bin/swarm4j} runs from a configuration file, as on a server.
  *
- * @param socket where it serves the Engine API
- * @param seconds from the command until {@code /readyz} said so
- * @param cpuSeconds processor time of all threads until then
+ * @param socket the Unix socket of the node's Engine API
+ * @param seconds the time from starting the command until {@code /readyz} succeeded
+ * @param cpuSeconds the CPU time that the process used until then
  */
 record InstalledNode(Process process, Path socket, Path log, double seconds, double cpuSeconds)
     implements AutoCloseable {
@@ -29,10 +29,11 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
   private static final Duration POLL = Duration.ofMillis(10);
 
   /**
-   * Starts a node, and waits until it is ready.
+   * Starts a node and waits until it is ready.
    *
-   * @param program the words that run {@code bin/swarm4j}
-   * @param home the node's own folder, whose name it takes
+   * @param program the command that runs {@code bin/swarm4j}
+   * @param home the node's folder, whose name becomes the node's name
+   * @param settings additional lines for the configuration file
    */
   static InstalledNode start(List<String> program, Path home, String... settings)
       throws IOException {
@@ -69,7 +70,12 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
     }
   }
 
-  /** Sends a request with a body in ASCII, and fails unless it succeeds. */
+  /**
+   * Sends an HTTP request with an ASCII body to a Unix socket.
+   *
+   * @param request the method and the path, such as {@code GET /readyz}
+   * @throws IOException if the response status is not 2xx
+   */
   static void ask(Path socket, String request, String body) throws IOException {
     String text =
         request
@@ -87,7 +93,12 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
     }
   }
 
-  /** The setting by which a "worker" or "manager" joins the swarm that this node has begun. */
+  /**
+   * Returns the configuration line with which another node joins the swarm that this node has
+   * created.
+   *
+   * @param role "worker" or "manager"
+   */
   String join(String role) throws IOException {
     Matcher told =
         Pattern.compile("to add a " + role + ":.* --join (\\S+ \\S+)")

@@ -32,9 +32,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kernel data plane, in network namespaces made for it: how fast it takes 10,000 services and
- * one change of them, what a virtual address costs each request, and an overlay between two hosts
- * each byte, compared to a VXLAN made by hand.
+ * Benchmarks the kernel data plane in network namespaces that it creates. It measures how long
+ * loading 10,000 services and changing one of them takes, and how much a virtual IP address slows
+ * down requests. It also compares the throughput of an overlay between two hosts with that of a
+ * manually configured VXLAN.
+ *
+ * <p>The object owns the namespaces, the data planes of two simulated hosts and the helper
+ * processes, and removes them when it is closed. The calling thread drives the measurements. Both
+ * hosts share one machine, so traffic is reported as a ratio to a baseline measured just before and
+ * after.
  */
 final class KernelBench implements AutoCloseable {
   private static final int SERVICES = 10_000;
@@ -49,9 +55,9 @@ final class KernelBench implements AutoCloseable {
   private static final Ip FAR = Ip.parse("10.0.9.5");
 
   /**
-   * Another address of {@link #NEAR}, for what goes there directly: else connections over the
-   * virtual address would compete for the client's ports with those that connection tracking
-   * remembers of the direct ones.
+   * A second address of the task at {@link #NEAR}, used for direct connections. With a single
+   * address, connections through the virtual IP would compete for client ports with the direct
+   * connections that connection tracking still remembers.
    */
   private static final Ip DIRECT = Ip.parse("10.0.9.6");
 
@@ -150,7 +156,7 @@ final class KernelBench implements AutoCloseable {
     return (System.nanoTime() - start) / 1e6;
   }
 
-  // --- 10,000 services ---------------------------------------------------------------------------
+  // The following methods measure loading and changing 10,000 services.
 
   private KernelConfig services(long revision, int changed) {
     List<PublishedPort> ports = new ArrayList<>();
@@ -187,7 +193,10 @@ final class KernelBench implements AutoCloseable {
     results.add(new Measurement("kernel: two of them changed", "ms", change, false, 15, ""));
   }
 
-  /** The whole way from the swarm's state, with the ingress network and all that are on it. */
+  /**
+   * Measures loading and changing services along the whole path from the swarm's state to the
+   * kernel, including the ingress network and its attachments.
+   */
   private void follow(int samples) {
     double[] load = new double[samples];
     double[] change = new double[samples * changes];
@@ -226,7 +235,7 @@ final class KernelBench implements AutoCloseable {
     return (System.nanoTime() - start) / 1e6;
   }
 
-  // --- requests over a virtual address -----------------------------------------------------------
+  // The following methods measure requests through a virtual IP address.
 
   private void requests(int samples) {
     Overlay near =
@@ -315,7 +324,7 @@ final class KernelBench implements AutoCloseable {
           """,
               home));
       start(name, "/usr/sbin/nginx", "-c", config.toString());
-      await(home.resolve("pid")); // which it writes once it listens
+      await(home.resolve("pid")); // nginx writes the pid file once it is listening.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -346,7 +355,7 @@ final class KernelBench implements AutoCloseable {
             "http://" + address + "/"));
   }
 
-  // --- bytes between two hosts -------------------------------------------------------------------
+  // The following methods measure the throughput between two hosts.
 
   private void throughput(int samples) {
     manual();
@@ -367,7 +376,9 @@ final class KernelBench implements AutoCloseable {
         new Measurement("kernel: bytes between hosts", "of a bare VXLAN", ratio, true, 0.95, ""));
   }
 
-  /** A VXLAN that floods and learns, between the same hosts. */
+  /**
+   * Sets up a plain flood-and-learn VXLAN between the two hosts, as the baseline for the overlay.
+   */
   private void manual() {
     for (int i = 1; i <= 2; i++) {
       String host = "h" + i;
@@ -411,7 +422,10 @@ final class KernelBench implements AutoCloseable {
     }
   }
 
-  /** The server may need a moment to listen. */
+  /**
+   * Runs iperf3 and returns the throughput in bits per second. It retries, because the server may
+   * not be listening yet.
+   */
   private double iperf(String from, String to) {
     String report = "";
     for (int attempt = 0; attempt < 20; attempt++) {

@@ -37,7 +37,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The state of a swarm with many published services, and changes of one endpoint each. */
+/**
+ * Builds the state of a swarm with many published services, and commits that each remove one
+ * endpoint.
+ */
 final class LargeSwarm {
   private static final int NODES = 10;
   private static final int FIRST_PORT = 10_000;
@@ -120,7 +123,8 @@ final class LargeSwarm {
   }
 
   /**
-   * The first task of a service has ended: it is an endpoint no longer, and its address is free.
+   * Returns a commit in which the first task of a service shuts down. The task is then no longer an
+   * endpoint, and its address is free.
    */
   Commit end(int service) {
     Task before = tasks.get(service * endpoints);

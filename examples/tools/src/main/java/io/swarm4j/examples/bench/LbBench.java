@@ -26,12 +26,17 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The user-space balancer beside HAProxy (TCP mode) and nginx (stream), each with one thread in a
- * process of its own before the same nginx: wrk asks for a page of 1 KB on kept connections and on
- * one connection per request, and for one of 8 MB, in turns.
+ * Compares the user-space load balancer with HAProxy in TCP mode and with nginx's stream module.
+ * Each proxy runs with one thread in its own process, in front of the same nginx server. wrk
+ * requests a 1 KB page over keep-alive connections and with one connection per request, and
+ * downloads an 8 MB file.
+ *
+ * <p>The object owns the child processes and the samples, and the calling thread drives all
+ * measurements. The proxies share one machine with the client and the server, so they are measured
+ * one at a time, in a different order in each round.
  */
 final class LbBench {
-  private static final int SERVER_PORT = 16_080; // below those that connections are given
+  private static final int SERVER_PORT = 16_080; // The port is below the ephemeral range.
   private static final int FIRST_PORT = SERVER_PORT + 1;
   private static final int CONNECTIONS = 64;
   private static final int BULK_CONNECTIONS = 4;
@@ -41,7 +46,10 @@ final class LbBench {
   private static final String STREAM = "/usr/lib/nginx/modules/ngx_stream_module.so";
   private static final int WARM_UP = 2;
 
-  /** Ten thousand, or as many as a proxy may have: each takes it two open files. */
+  /**
+   * The number of idle connections. It is 10,000 unless the limit on open files is too low, because
+   * a proxy needs two file descriptors per connection.
+   */
   private static final int IDLE = Math.min(10_000, (openFiles() - 1_000) / 2);
 
   private static final double MAX_KIB = 8;
@@ -89,7 +97,13 @@ final class LbBench {
     }
   }
 
-  /** Requests per second, CPU time of the process in the middle, and the slowest hundredth. */
+  /**
+   * The result of one run of wrk.
+   *
+   * @param perSecond the requests per second
+   * @param cpuMicros the proxy's CPU time per request
+   * @param p99Millis the 99th percentile of the latency
+   */
   private record Sample(double perSecond, double cpuMicros, double p99Millis) {}
 
   private static final class Contender {
@@ -108,7 +122,10 @@ final class LbBench {
       return name.equals("swarm4j");
     }
 
-    /** Peers have no targets. */
+    /**
+     * Returns the target if it is positive and this is the Swarm4J balancer. The other proxies have
+     * no targets.
+     */
     double aim(double target) {
       return isOurs() && target > 0 ? target : Measurement.NO_TARGET;
     }
@@ -247,8 +264,8 @@ final class LbBench {
   }
 
   /**
-   * What each connection costs on which nothing more comes. The process must be new: one that has
-   * worked before takes the connections into memory that it has already.
+   * Measures a proxy's memory per idle connection. The process must be newly started, because one
+   * that has already handled traffic would reuse memory that it allocated earlier.
    */
   private Measurement idleMemory(Contender contender) {
     long before = contender.peer.residentKib();
@@ -262,7 +279,9 @@ final class LbBench {
     }
   }
 
-  /** What such connections do to those that are in use. */
+  /**
+   * Measures the latency of active connections while the proxy also holds many idle connections.
+   */
   private Measurement besideIdle(Contender contender, int samples) {
     ComparedProcess crowd = crowd(contender);
     try {
@@ -355,7 +374,10 @@ final class LbBench {
     return all;
   }
 
-  /** CPU time for a new connection in relation to nginx's in the same round. */
+  /**
+   * Returns the balancer's CPU time per new connection, relative to that of nginx in the same
+   * round.
+   */
   private Measurement connectionCost() {
     double[] ours = named("swarm4j").of(Load.NEW, Sample::cpuMicros);
     double[] theirs = named("nginx").of(Load.NEW, Sample::cpuMicros);
@@ -406,11 +428,17 @@ final class LbBench {
         : own;
   }
 
-  /** Clients that begin to ask, and never come to the end. */
+  /**
+   * A program that opens many connections and sends only the first byte of a request on each, so
+   * that they stay idle.
+   */
   static final class Crowd {
     private Crowd() {}
 
-    /** Connects, says so, and waits until its standard input ends. */
+    /**
+     * Opens the connections, prints "ready", and keeps them open until standard input ends. The
+     * arguments are the port and the number of connections.
+     */
     public static void main(String[] args) throws Exception {
       List<Socket> clients = new ArrayList<>();
       for (int i = 0; i < Integer.parseInt(args[1]); i++) {
@@ -420,7 +448,7 @@ final class LbBench {
       }
       System.out.println("ready");
       while (System.in.read() >= 0) {
-        // nothing is ever said
+        // No input is expected. The loop only waits for the end of the stream.
       }
       for (Socket client : clients) {
         client.close();
@@ -428,11 +456,11 @@ final class LbBench {
     }
   }
 
-  /** Our balancer, alone in its process. */
+  /** Runs the Swarm4J load balancer in its own process. */
   static final class Proxy {
     private Proxy() {}
 
-    /** Relays until its standard input ends. */
+    /** Forwards connections from the port given as the argument until standard input ends. */
     public static void main(String[] args) throws Exception {
       InetSocketAddress here = new InetSocketAddress("127.0.0.1", Integer.parseInt(args[0]));
       InetSocketAddress there = new InetSocketAddress("127.0.0.1", SERVER_PORT);
@@ -441,7 +469,7 @@ final class LbBench {
         balancer.apply(new BalancerConfig(1, List.of(web))).toCompletableFuture().join();
         System.out.println("ready");
         while (System.in.read() >= 0) {
-          // nothing is ever said
+          // No input is expected. The loop only waits for the end of the stream.
         }
       }
     }

@@ -11,8 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
 /**
- * Output of 100 tasks on 5 nodes, merged by time for one reader: all that there is, read at once,
- * and output at a steady 100,000 lines a second, followed.
+ * Benchmarks reading the logs of 100 tasks on 5 workers, merged by timestamp for one reader. It
+ * measures reading all stored lines at once, and following a steady output of 100,000 lines per
+ * second.
  */
 final class LogsBench {
   private static final int TASKS = 100;
@@ -122,12 +123,15 @@ final class LogsBench {
     return lines / ((System.nanoTime() - start) / 1e9);
   }
 
-  /** From the first line to the last, which includes how far the reader lags behind. */
+  /**
+   * Follows the logs while the tasks write, and returns the lines per second. The time runs from
+   * the first line read to the last, so it includes any lag of the reader.
+   */
   private double follow(Swarm swarm, Semaphore go) {
     long wanted = (long) tasks * ticks * LINES_PER_TICK;
     LogQuery fromNowOn = LogQuery.FOLLOW.withTail(0);
     try (Logs logs = swarm.services().logs("steady", fromNowOn)) {
-      pause(); // until all logs are open
+      pause(); // Wait until the logs of all tasks are open.
       go.release(tasks);
       logs.next();
       long start = System.nanoTime();

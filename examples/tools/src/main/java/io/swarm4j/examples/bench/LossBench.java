@@ -20,16 +20,21 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Requests that fail while services of three replicas are updated, rolled back, drained and scaled
- * under steady load, on kept and on new connections. Ten services go through it at a time, every
- * other one start-first; each sample is therefore ten runs. What was lost is told at once, and how.
+ * Counts the requests that fail while services with three replicas are updated, rolled back,
+ * drained and scaled under steady load. Requests use both keep-alive and new connections. Ten
+ * services are changed at once, half of them with start-first updates, so each sample counts as ten
+ * runs. Every failed request is printed immediately with its cause.
  *
- * <p>{@link #drainOfMany} drains one node after the other of a swarm with a thousand tasks.
+ * <p>{@link #drainOfMany} instead drains the nodes of a swarm with a thousand tasks, one after
+ * another.
  */
 final class LossBench {
   private static final int SERVICES = 10;
 
-  /** Others take as many in the time of one. */
+  /**
+   * The divisor for the requested number of samples. One round of this benchmark takes as long as
+   * this many samples of the others.
+   */
   private static final int SAMPLES_PER_ROUND = 5;
 
   private static final int REPLICAS = 3;
@@ -57,7 +62,7 @@ final class LossBench {
     this.workers = workers;
   }
 
-  /** A thing that is done to all services; it returns once they have converged. */
+  /** An operation on the services or nodes whose effect on requests is measured. */
   private interface Change {
     void run();
   }
@@ -86,7 +91,10 @@ final class LossBench {
     }
   }
 
-  /** Drains of a node with a tenth of a thousand tasks, which then all move to the next one. */
+  /**
+   * Counts the failed requests while nodes are drained one after another. Each drain moves about a
+   * hundred of the swarm's thousand tasks.
+   */
   static List<Measurement> drainOfMany(Extent extent) {
     int workers = extent.of(MANY_WORKERS, WORKERS);
     int replicas = extent.of(MANY_REPLICAS, REPLICAS);
@@ -118,7 +126,8 @@ final class LossBench {
   }
 
   private void create() {
-    swarm.nodes().availability("m1", Availability.DRAIN); // or all tasks end up there
+    // Otherwise the drains would eventually move all tasks to the manager.
+    swarm.nodes().availability("m1", Availability.DRAIN);
     for (int i = 0; i < services; i++) {
       String name = "pay" + i;
       UpdatePolicy policy =
@@ -150,7 +159,12 @@ final class LossBench {
     return measure(what, samples, services, change, back);
   }
 
-  /** Does something {@code samples} times, each of which counts as so many {@code runs}. */
+  /**
+   * Applies {@code change} and then {@code back} a total of {@code samples} times, and returns the
+   * number of failed requests for each kind of connection.
+   *
+   * @param runs the number of runs that each sample counts as
+   */
   private List<Measurement> measure(
       String what, int samples, int runs, Change change, Change back) {
     event = what;
@@ -173,7 +187,9 @@ final class LossBench {
     return tallies.stream().map(tally -> tally.measurement(what, samples * runs)).toList();
   }
 
-  /** What became of the requests of one kind since an event began. */
+  /**
+   * Counts the answered and failed requests on one kind of connection since a measurement began.
+   */
   private final class Tally {
     private final Kind kind;
     private final long answeredBefore;
@@ -234,7 +250,10 @@ final class LossBench {
     each(name -> swarm.services().scale(name, replicas));
   }
 
-  /** To one task and back, so that connections which are kept are on tasks that end, too. */
+  /**
+   * Scales the services down to one task and back, so that tasks with keep-alive connections are
+   * stopped too.
+   */
   private void shrink() {
     scale(1);
     awaitAll();
@@ -253,7 +272,9 @@ final class LossBench {
     swarm.nodes().availability("w" + (drained++ % workers + 1), Availability.ACTIVE);
   }
 
-  /** Until what shall run does, and what shall not has ended. */
+  /**
+   * Waits until all services have converged and all tasks that were told to stop have terminated.
+   */
   private void awaitAll() {
     for (String name : names) {
       Convergence outcome = swarm.services().await(name, LONG);

@@ -6,14 +6,14 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * A benchmark's figures: samples of one metric in one unit, with what they are compared to.
+ * The samples of one benchmark metric, together with its target and a value for comparison.
  *
- * @param name what was measured
- * @param unit unit of the samples
- * @param samples in the order in which they were taken, warm-up left out
- * @param higherIsBetter which way is better
- * @param target the figure to reach, in the same unit, or {@link #NO_TARGET}
- * @param peer what a comparable program reaches, with its name; empty if there is no such figure
+ * @param name the name of the metric
+ * @param unit the unit of the samples
+ * @param samples the samples in the order in which they were taken, without the warm-up
+ * @param higherIsBetter whether a higher value is better
+ * @param target the value that the median should reach, in the same unit, or {@link #NO_TARGET}
+ * @param peer the name and result of a comparable program, or an empty string if there is none
  */
 record Measurement(
     String name,
@@ -30,7 +30,10 @@ record Measurement(
     return sorted[sorted.length / 2];
   }
 
-  /** The same figures, beside those of a comparable program and the ratio of ours to these. */
+  /**
+   * Returns a copy of this measurement whose {@code peer} text shows another program's median and
+   * the ratio of this median to it.
+   */
   Measurement beside(String program, Measurement theirs) {
     String text = program + " " + rounded(theirs.median()) + " " + theirs.unit;
     if (theirs.median() != 0) {
@@ -47,7 +50,7 @@ record Measurement(
     return !hasTarget() || (higherIsBetter ? median() >= target : median() <= target);
   }
 
-  /** One line for people. */
+  /** Formats this measurement as one line for the console. */
   String line() {
     double[] sorted = samples.clone();
     Arrays.sort(sorted);
@@ -70,7 +73,10 @@ record Measurement(
         + (reachesTarget() ? ": reached" : ": MISSED");
   }
 
-  /** With two significant digits, which is all that a shared machine can tell. */
+  /**
+   * Formats a value with two significant digits. Measurements on a shared machine are not more
+   * precise than that.
+   */
   static String rounded(double value) {
     BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(2));
     return rounded.abs().compareTo(BigDecimal.TEN) < 0
@@ -78,12 +84,12 @@ record Measurement(
         : String.format(Locale.ROOT, "%,d", rounded.longValue());
   }
 
-  /** With as many digits as tell small figures apart. */
+  /** Formats a value with two decimal places if it is below 10, and otherwise with one. */
   static String number(double value) {
     return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.2f" : "%,.1f", value);
   }
 
-  /** One line for programs. */
+  /** Formats this measurement as one line of JSON. */
   String json() {
     return String.format(
         Locale.ROOT,

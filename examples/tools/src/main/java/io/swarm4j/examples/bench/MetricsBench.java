@@ -27,13 +27,16 @@ import java.util.random.RandomGenerator;
 import java.util.stream.DoubleStream;
 
 /**
- * What metrics and history cost: the same work of one swarm with and without them, in turns, and a
- * scrape.
+ * Measures the overhead of metrics and history by alternately running the same work on one swarm
+ * with and without them. It also measures the time and size of a Prometheus scrape.
  */
 final class MetricsBench {
   private static final double MAX_SLOWDOWN = 1.03;
 
-  /** Many short turns for a sample, so that a slow moment of the machine hits both sides. */
+  /**
+   * The number of alternations per sample. Many short ones make it likely that a slow phase of the
+   * machine affects both variants.
+   */
   private static final int TURNS = 41;
 
   private static final int SERVICES = 500;
@@ -65,9 +68,10 @@ final class MetricsBench {
   }
 
   /**
-   * How much longer some work takes with metrics and history.
+   * Measures the ratio of the time that some work takes with metrics and history to the time
+   * without them.
    *
-   * @param work returns its time, in any unit
+   * @param work performs the work and returns its duration, in any unit
    */
   private static Measurement slowdown(
       String name, Swarm swarm, Extent extent, DoubleSupplier work) {
@@ -82,7 +86,10 @@ final class MetricsBench {
         "");
   }
 
-  /** The median of some turns, which a collection of garbage does not move. */
+  /**
+   * Returns the median ratio of several alternations. The median is not distorted by an occasional
+   * garbage collection.
+   */
   private static double ratio(Swarm swarm, DoubleSupplier work, int turns, RandomGenerator order) {
     return DoubleStream.generate(() -> turn(swarm, work, order.nextBoolean()))
         .limit(turns)
@@ -90,7 +97,11 @@ final class MetricsBench {
         .toArray()[turns / 2];
   }
 
-  /** In a fixed order, collections of garbage fall into step with the turns and hit one side. */
+  /**
+   * Runs the work once with and once without metrics, and returns the ratio of the times. The
+   * caller randomizes the order, because with a fixed order garbage collections tend to hit the
+   * same variant every time.
+   */
   private static double turn(Swarm swarm, DoubleSupplier work, boolean withFirst) {
     if (withFirst) {
       return with(swarm, work) / without(swarm, work);
@@ -117,7 +128,7 @@ final class MetricsBench {
     swarm.update(cluster.meta().version(), cluster.spec().withHistoryAge(age));
   }
 
-  /** After two that warm up. */
+  /** Takes the requested number of samples, after discarding two as a warm-up. */
   private static double[] samples(Extent extent, DoubleSupplier sample) {
     return DoubleStream.generate(sample).skip(extent.of(2, 0)).limit(extent.samples()).toArray();
   }

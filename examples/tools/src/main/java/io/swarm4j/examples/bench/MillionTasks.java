@@ -17,7 +17,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The state of a swarm with a million running tasks of one service on 10,000 nodes. */
+/**
+ * Builds the state of a swarm in which one service has up to a million running tasks, spread over
+ * 10,000 node ids.
+ */
 final class MillionTasks {
   static final int TASKS = 1_000_000;
   private static final int NODES = 10_000;
@@ -26,7 +29,7 @@ final class MillionTasks {
 
   private MillionTasks() {}
 
-  /** The same with fewer tasks. */
+  /** Returns a state with the given number of running tasks. */
   static View view(int tasks) {
     Ids ids = new Ids(Chance.seeded(7));
     List<NodeId> nodes = new ArrayList<>();
@@ -47,7 +50,10 @@ final class MillionTasks {
     return view;
   }
 
-  /** As a node's report leaves it: with a time, a container and a status of its own. */
+  /**
+   * Returns a running task with its own status, timestamp and container objects, as it would be
+   * stored after a node's report.
+   */
   private static Task running(Ids ids, Service service, NodeId node, int slot) {
     TaskStatus status =
         new TaskStatus(

@@ -35,8 +35,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Rebalancing: to find the moves in a large swarm a tenth of whose nodes are new, and to move
- * 10,000 tasks that start at once to the half of 100 nodes that was empty.
+ * Benchmarks rebalancing. It measures planning the moves in a large swarm in which a tenth of the
+ * nodes are empty. It also measures moving 10,000 instantly starting tasks to the empty half of 100
+ * nodes.
  */
 final class MoveBench {
   private static final Instant NOW = Instant.EPOCH;
@@ -67,7 +68,9 @@ final class MoveBench {
     return new Measurement("move: plan for 100k tasks, 1k nodes", "ms", millis, false, 1_000, "");
   }
 
-  /** Tasks on all nodes but the last tenth. */
+  /**
+   * Returns the objects of a swarm whose tasks are spread over the first nine tenths of its nodes.
+   */
   private static List<StoreObject> objects(int nodes, int tasks) {
     Ids ids = new Ids(Chance.seeded(1));
     List<StoreObject> objects = new ArrayList<>();

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How soon a node is ready that was installed from the archive and prepared, and how soon it
- * creates a service. The nodes run on a host of a test bed, whose ports are all free.
+ * Measures how quickly a node becomes ready and how quickly it creates a service. The node is
+ * installed from the server archive and set up with {@code swarm4j prepare}. The nodes run on a
+ * test bed host, where all ports are free.
  */
 final class NodeBench {
   private static final String PROCESSES = "runtime = process";
@@ -39,7 +40,7 @@ final class NodeBench {
     this.folder = folder;
   }
 
-  /** The archive that was built last. */
+  /** Returns the most recently built server archive, if there is one. */
   static Optional<File> archive() {
     Path target = ExamplesHome.file("../swarm-api/server/target");
     return Stream.of(target, target.resolve("quick"), target.resolve("full"))
@@ -75,7 +76,7 @@ final class NodeBench {
     return program;
   }
 
-  /** Unpacks the archive; returns its {@code bin/swarm4j}. */
+  /** Unpacks the server archive into a folder and returns the path of its {@code bin/swarm4j}. */
   static String unpack(Path folder) {
     String archive = archive().orElseThrow().toString();
     String program = folder.resolve("bin/swarm4j").toString();
@@ -89,7 +90,10 @@ final class NodeBench {
     measure("new swarm, containers", "c" + sample, containers(bed));
   }
 
-  /** A manager with the log and the history of services that have come and gone. */
+  /**
+   * Measures the restart of a manager whose log and history contain many created and removed
+   * services.
+   */
   private void used(Extent extent) throws IOException {
     try (InstalledNode node = start("used", PROCESSES, listen(1), INIT)) {
       for (int i = 0; i < extent.of(SERVICES, 2); i++) {
@@ -117,7 +121,7 @@ final class NodeBench {
       }
       try (InstalledNode third = start("m3", PROCESSES, listen(3))) {
         for (int i = 0; i < samples; i++) {
-          // Another one each time: managers slow a node down that registers again and again.
+          // Use a new worker each time, because managers throttle a node that registers repeatedly.
           start("w" + i, PROCESSES, listen(4), first.join("worker")).close();
           measure("worker, restart", "w" + i, PROCESSES, listen(4));
         }

@@ -37,8 +37,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tasks that wait for a node: decisions alone, and with the transactions that apply them to the
- * store in memory.
+ * Benchmarks the scheduling of pending tasks. It measures the placement decisions alone, and
+ * together with the transactions that write them to an in-memory store.
  */
 final class PlaceBench {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -59,15 +59,16 @@ final class PlaceBench {
     this.constrained = constrained;
   }
 
-  /** 100,000 tasks over 1,000 nodes. */
+  /** Measures placing 100,000 tasks on 1,000 nodes. */
   static List<Measurement> many(Extent extent) {
     Figures figures = measure(extent, List.of(usual(extent))).get(0);
     return List.of(figures.decided(), figures.applied(400_000, "SwarmKit 6,800 tasks/CPU-s"));
   }
 
   /**
-   * 1,000,000 tasks over 10,000 nodes with a constraint and reservations, in turns with the smaller
-   * case: how much more a task costs in the larger swarm.
+   * Measures placing 1,000,000 tasks with a constraint and reservations on 10,000 nodes. It
+   * alternates with the smaller case of {@link #many}, to show how the cost per task grows with the
+   * size of the swarm.
    */
   static List<Measurement> large(Extent extent) {
     int samples = extent.samples();
@@ -120,7 +121,7 @@ final class PlaceBench {
         + (constrained ? ", constraint, resources" : "");
   }
 
-  /** Tasks per CPU second, sample by sample. */
+  /** The samples for one swarm size, in tasks per CPU second. */
   private record Figures(String size, double[] decide, double[] apply) {
     Measurement decided() {
       return new Measurement("place: decide " + size, "tasks/CPU-s", decide, true, 1_000_000, "");
@@ -181,7 +182,7 @@ final class PlaceBench {
         : spec;
   }
 
-  /** CPU seconds for the decisions alone. */
+  /** Returns the CPU seconds needed to choose a node for every task, without storing the result. */
   private double decide() {
     View view = View.of(1, objects);
     PlacementEngine engine = PlacementEngine.of(view, PlacementOptions.DEFAULT);
@@ -193,8 +194,8 @@ final class PlaceBench {
   }
 
   /**
-   * CPU seconds from the arrival of the nodes, for which all tasks have waited, until every task
-   * has a node in the committed state.
+   * Returns the CPU seconds from adding the nodes, for which all tasks are waiting, until every
+   * task is assigned in the committed state.
    */
   private double apply() {
     VirtualTime time = new VirtualTime(1, NOW);
@@ -227,8 +228,8 @@ final class PlaceBench {
   }
 
   /**
-   * CPU time of this thread: the work is done on it alone, and wall time says more about the
-   * neighbours.
+   * Returns the CPU time of the current thread in nanoseconds. All the work runs on this thread,
+   * and wall-clock time would mostly reflect other load on the machine.
    */
   private static long cpu() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();

@@ -4,10 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that a benchmark needs of this machine.
+ * A program or module that a benchmark needs on this machine.
  *
- * @param file where Debian has it
- * @param debianPackage what installs it
+ * @param file the path at which Debian installs it
+ * @param debianPackage the Debian package that provides it
  */
 record Program(String file, String debianPackage) {
   static final Program DNSPERF = new Program("/usr/bin/dnsperf", "dnsperf");

@@ -11,8 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * 10,000 replicas over 1,000 simulated nodes, from {@code create} to all RUNNING: control loop,
- * store and dispatcher.
+ * Measures the time from creating a service with 10,000 replicas on 1,000 simulated nodes until all
+ * tasks are running. This exercises the control loop, the store and the dispatcher.
  */
 final class ScaleBench {
   private static final int NODES = 1_000;
@@ -54,7 +54,10 @@ final class ScaleBench {
         .start();
   }
 
-  /** Seconds until all tasks of a new service run; it is removed again. */
+  /**
+   * Creates a service and returns the seconds until all its tasks were running. The service is
+   * removed before the method returns.
+   */
   static double measure(Swarm swarm, String service, int tasks) {
     CountDownLatch waiting = new CountDownLatch(tasks);
     AutoCloseable watch =

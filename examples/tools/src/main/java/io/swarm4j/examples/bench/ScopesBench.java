@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What the requests of a tenant cost among 1,000 scopes of 10 services, and when it is alone. */
+/**
+ * Compares the latency of a tenant's requests in a swarm with 1,000 scopes of 10 services each with
+ * their latency in a swarm with a single scope.
+ */
 final class ScopesBench {
   private static final int SERVICES = 10;
   private static final int FIRST_PORT = 10_000;
@@ -83,12 +86,15 @@ final class ScopesBench {
     Waits.until(tenant, view -> view.services().size() == SERVICES, LIMIT);
   }
 
-  /** Both swarms take turns, so that what else the machine does slows both. */
+  /**
+   * Measures the ratio of a request's latency in the large swarm to that in the small one. The
+   * swarms alternate, so that other load on the machine slows both equally.
+   */
   private Measurement compare(String name, int usualRounds, Consumer<Swarm> request) {
     double[] base = new double[extent.of(usualRounds, 2)];
     double[] crowded = new double[base.length];
     double[] ratios = new double[extent.samples()];
-    for (int i = -1; i < ratios.length; i++) { // the first is the warm-up
+    for (int i = -1; i < ratios.length; i++) { // The first iteration is the warm-up.
       for (int round = 0; round < base.length; round++) {
         base[round] = micros(alone, request);
         crowded[round] = micros(amongMany, request);

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Swarms of up to five thousand workers with a task each, on overlays and with published ports,
- * under three managers that are processes. Each worker has a mutual-TLS connection of its own. All
- * connect at the same moment, stay idle for a while, see services updated, and connect again when
- * their leader is killed.
+ * Benchmarks three manager processes with up to 5,000 workers. Each worker has its own mutual-TLS
+ * connection, and there is about one task per worker, on overlay networks and partly with published
+ * ports. The workers connect at the same time, stay idle, receive service updates, and reconnect
+ * after the leader is killed.
  */
 final class SessionsBench implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsBench.class);
@@ -27,8 +27,9 @@ final class SessionsBench implements AutoCloseable {
   private static final int UPDATED_TASKS = 10;
   private static final int PUBLISHED_EVERY = 10;
   private static final int FIRST_PORT = 8000;
-  private static final int SETTLE_MILLIS_PER_WORKER = 6; // by then the leader's code is compiled
-  private static final int SAMPLE_MILLIS = 5_000; // a heartbeat period
+  // The wait lets the leader's JIT compiler finish.
+  private static final int SETTLE_MILLIS_PER_WORKER = 6;
+  private static final int SAMPLE_MILLIS = 5_000; // This is one heartbeat period.
   private static final int WARM_UP_UPDATES = 2;
   private static final double MIB = 1 << 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -67,7 +68,8 @@ final class SessionsBench implements AutoCloseable {
   private void measure() throws IOException, InterruptedException {
     List<BenchProcess> managers =
         IntStream.rangeClosed(1, MANAGERS).mapToObj(i -> start("m" + i)).toList();
-    BenchProcess worker = start("w1"); // the one worker that keeps the state that it is sent
+    // This is the only worker that keeps the network state it receives.
+    BenchProcess worker = start("w1");
     connect(managers, worker);
     deploy(managers.get(0));
 
@@ -123,7 +125,10 @@ final class SessionsBench implements AutoCloseable {
     await(manager, "running", workers + 2 * UPDATED_TASKS, "tasks run");
   }
 
-  /** Returns the share of a core that the leader's own threads use. */
+  /**
+   * Records the CPU usage of the idle leader's process. Returns the fraction of a core that its
+   * application threads use, excluding the JVM's compiler and garbage collector.
+   */
   private double idle(BenchProcess leader) throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep((long) SETTLE_MILLIS_PER_WORKER * workers);
     double[] percent = new double[extent.samples()];
@@ -139,7 +144,11 @@ final class SessionsBench implements AutoCloseable {
     return (number(leader, "work") - work) / 1e9 / secondsSince(begun);
   }
 
-  /** What it costs the leader to replace all tasks of a service, beyond its idle load. */
+  /**
+   * Measures the traffic and the leader's CPU time for replacing all tasks of a service.
+   *
+   * @param idle the leader's idle load as a fraction of a core, which is subtracted
+   */
   private void update(BenchProcess leader, String service, double idle)
       throws InterruptedException {
     for (int i = 0; i < extent.of(WARM_UP_UPDATES, 0); i++) {
@@ -178,13 +187,16 @@ final class SessionsBench implements AutoCloseable {
     aim("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
     aim("sessions lost under a living leader", "sessions", 0, fleet.lostSessions());
     aim("tasks moved", "tasks", 0, Integer.parseInt(losses[1]));
-    if (!extent.smallest()) { // takes six heartbeats
+    if (!extent.smallest()) { // The smallest run skips this, because it takes six heartbeats.
       await(() -> number(witness, "managerDown") > 0 ? 1 : 0, 1, "dead leaders are down");
       note("leader killed to down", "s", (number(witness, "managerDown") - killedMillis) / 1e3);
     }
   }
 
-  /** What the workers have got since the last call, once the leader has nothing more for them. */
+  /**
+   * Waits until the leader has stopped sending, and returns the traffic that the workers have
+   * received since the previous call.
+   */
   private Fleet.Traffic traffic() throws InterruptedException {
     Duration quiet =
         ManagerNetwork.FOLLOWED_AFTER.plus(ManagerNetwork.PAUSE_PER_NODE.multipliedBy(workers));
@@ -207,7 +219,7 @@ final class SessionsBench implements AutoCloseable {
     return Double.parseDouble(process.get(question));
   }
 
-  /** Waits until a process answers a question with at least this number. */
+  /** Polls a process with a command until the answer is at least {@code wanted}. */
   static void await(BenchProcess process, String question, int wanted, String what)
       throws InterruptedException {
     await(() -> Integer.parseInt(process.get(question)), wanted, what);

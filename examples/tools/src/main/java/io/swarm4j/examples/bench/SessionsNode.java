@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** A {@link BenchNode} on a {@link SimulatedHost}, with the commands of {@link SessionsBench}. */
+/**
+ * A {@link BenchNode} that runs on a {@link SimulatedHost} and supports the additional commands of
+ * {@link SessionsBench}.
+ */
 final class SessionsNode {
   private final SwarmNode node;
   private final SimulatedHost host;
@@ -38,7 +41,7 @@ final class SessionsNode {
     this.host = host;
   }
 
-  /** Directory, host name. */
+  /** Starts the node. The arguments are the data directory and the host name. */
   public static void main(String[] args) throws IOException {
     SimulatedHost host = new SimulatedHost();
     SwarmNode node = BenchNode.builder(args).runtime(host).start();
@@ -79,7 +82,10 @@ final class SessionsNode {
     return node.manager() != null && node.manager().leader();
   }
 
-  /** A service on an overlay of its own; port 0 is not published. */
+  /**
+   * Creates a service on its own overlay network. A port of 0 means that the service publishes no
+   * port.
+   */
   private String deploy(String name, int tasks, int port) {
     node.swarm().networks().create(NetworkSpec.overlay(name));
     ServiceSpec spec =
@@ -92,7 +98,7 @@ final class SessionsNode {
     return node.swarm().services().create(port == 0 ? spec : spec.withPort(port, 80)).name();
   }
 
-  /** Replaces all tasks of a service, and waits until the new ones run. */
+  /** Replaces all tasks of a service, and waits until the new ones are running. */
   private String update(String name) {
     String mark = String.valueOf(view().revision());
     Service updated = node.swarm().services().update(name, spec -> spec.withEnv("MARK", mark));
@@ -114,7 +120,10 @@ final class SessionsNode {
     return String.valueOf(Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
   }
 
-  /** The processor time of the program's threads, without the JVM's compilers and collectors. */
+  /**
+   * Returns the total CPU time of the application's threads in nanoseconds, excluding the JVM's
+   * compiler and garbage collector.
+   */
   private synchronized String threadNanos() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     for (long id : threads.getAllThreadIds()) {
@@ -128,7 +137,7 @@ final class SessionsNode {
     return "";
   }
 
-  /** Counts the workers that are taken for down, and the tasks that are created. */
+  /** Counts the workers that are marked as down and the tasks that are created. */
   private static final class Losses implements ChangeFeed.Listener {
     private final Set<NodeId> down = new HashSet<>();
     private int newTasks;
@@ -155,7 +164,10 @@ final class SessionsNode {
       incomplete = true;
     }
 
-    /** When a manager was taken for down, by the machine's clock; 0 if none was. */
+    /**
+     * Returns the wall-clock time in epoch milliseconds at which a manager was first marked as
+     * down, or 0 if none was.
+     */
     synchronized long managerDownMillis() {
       return managerDownMillis;
     }

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What simulation costs. All of it runs on one thread, whose CPU time is what is measured: it moves
- * least when other programs run beside.
+ * Benchmarks the simulator. A simulation runs on one thread, so the benchmark measures that
+ * thread's CPU time, which is the figure least affected by other programs.
  */
 final class SimBench {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -22,7 +22,10 @@ final class SimBench {
 
   private SimBench() {}
 
-  /** A day of 3 managers, 100 nodes in all and 1,000 tasks, with faults every hour. */
+  /**
+   * Measures the simulation of one day with 100 nodes, three of them managers, 1,000 tasks, and
+   * faults every hour.
+   */
   static List<Measurement> day(Extent extent) {
     int samples = extent.samples();
     double[] seconds = new double[samples];
@@ -57,7 +60,10 @@ final class SimBench {
     return Duration.ofMinutes(minutes);
   }
 
-  /** What a JUnit case does: start, deploy, lose a node, recover. */
+  /**
+   * Measures a typical simulated test case, which starts a swarm, deploys a service, loses a node
+   * and recovers.
+   */
   static List<Measurement> testCase(Extent extent) {
     int samples = extent.samples();
     double[] millis = new double[samples];
@@ -89,7 +95,10 @@ final class SimBench {
     }
   }
 
-  /** 10,000 nodes and 100,000 tasks, from nothing to all RUNNING; wants a heap of 2 GiB. */
+  /**
+   * Measures the simulation of 10,000 nodes from the start until 100,000 tasks are running. This
+   * needs a heap of 2 GiB.
+   */
   static List<Measurement> large(Extent extent) {
     int samples = extent.samples();
     int nodes = extent.of(10_000, 100);

@@ -17,13 +17,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A node with simulated tasks that has a data plane of its own, as with the kernel's: it gets
- * addresses on overlays and follows the network state, but programs and sends nothing.
+ * A runtime with simulated tasks and a stub data plane. Like a node with the kernel data plane, the
+ * node gets overlay addresses and receives the network state, but it configures nothing and carries
+ * no traffic.
  */
 final class SimulatedHost implements RuntimeFactory, NodeNetwork {
   private volatile Supplier<View> states = () -> View.EMPTY;
 
-  /** What its data plane knows. */
+  /** Returns the network state that this node has received. */
   View view() {
     return states.get();
   }

@@ -16,8 +16,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A manager with a million tasks: how long it takes to write them down, encrypted and synced, how
- * long a write waits at most meanwhile, and how long a restart takes.
+ * Benchmarks a manager with a million tasks. It measures the time to write an encrypted and synced
+ * copy of the state, the longest delay of a write in the meantime, and the time of a restart.
  */
 final class SnapshotBench {
   private SnapshotBench() {}
@@ -36,7 +36,7 @@ final class SnapshotBench {
                 MillionTasks.view(extent.of(MillionTasks.TASKS, 10_000)),
                 own,
                 "m1",
-                time); // one copy in memory
+                time); // The state is not kept in a variable, so that only one copy is in memory.
         long begin = System.nanoTime();
         try (SwarmTarget manager = SwarmTarget.single(log(own, group, time))) {
           restart[i] = seconds(begin);

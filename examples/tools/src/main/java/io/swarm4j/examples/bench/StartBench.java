@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * From the builder call to the first RUNNING task of a swarm of 3 managers and 5 workers, and how
- * long closing takes.
+ * Measures the time from calling the builder until the first task is running, for a swarm with 3
+ * managers and 5 workers. It also measures how long closing the swarm takes.
  */
 final class StartBench {
   private static final int WARM_UP = 30;

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Two clients that call without end, one on connections that it keeps for a hundred requests, so
- * that none stays on one task for ever; one on a new connection each time. Nothing is tried twice.
+ * Runs two HTTP clients that send requests continuously and never retry. One opens a new connection
+ * for each request. The other reuses a connection for 100 requests and then reconnects, so that it
+ * does not stay with one task forever.
  */
 final class SteadyLoad implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -27,18 +28,21 @@ final class SteadyLoad implements AutoCloseable {
   private final LongAdder[] lost = counters();
   private volatile boolean ended;
 
-  /** How a client connects. */
+  /** Whether a client reuses its connection or opens a new one for each request. */
   enum Kind {
     KEPT,
     NEW
   }
 
-  /** One request. */
+  /** Sends one request and returns the response. */
   private interface Call {
     Reply get() throws IOException;
   }
 
-  /** Requests on a connection that is replaced by its client when it has answered enough. */
+  /**
+   * Sends requests on a keep-alive connection, and replaces the connection after every 100
+   * requests.
+   */
   private static final class RenewedConnection implements Call {
     private final KeptConnection kept;
     private int asked;
@@ -62,9 +66,10 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /**
-   * Starts to call.
+   * Starts the two clients.
    *
-   * @param onLoss is told of each request that failed, and how; called by any thread
+   * @param onLoss receives a description of each failed request, and is called on the clients'
+   *     threads
    */
   static SteadyLoad start(InetSocketAddress server, Consumer<String> onLoss) {
     SteadyLoad load = new SteadyLoad(server, onLoss);
@@ -73,7 +78,7 @@ final class SteadyLoad implements AutoCloseable {
     return load;
   }
 
-  /** One for each kind. */
+  /** Returns one counter for each {@link Kind}, indexed by its ordinal. */
   private static LongAdder[] counters() {
     return Stream.generate(LongAdder::new).limit(Kind.values().length).toArray(LongAdder[]::new);
   }

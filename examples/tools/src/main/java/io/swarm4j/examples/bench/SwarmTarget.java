@@ -26,7 +26,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The stores of three managers in this JVM, each with a loop and a directory of its own. */
+/**
+ * Writes directly to the stores of three managers in this JVM. Each store has its own loop and
+ * directory.
+ */
 final class SwarmTarget implements CommitTarget {
   private final BenchFolder folder;
   private final List<Loop> loops = new ArrayList<>();
@@ -66,7 +69,7 @@ final class SwarmTarget implements CommitTarget {
     return target;
   }
 
-  /** The store of one manager. */
+  /** Returns a target with a single manager that uses the given log. */
   static SwarmTarget single(RaftLog log) {
     SwarmTarget target = new SwarmTarget(BenchFolder.make());
     target.add(0, new RealTime().newLoop("m1"), log);
@@ -75,7 +78,7 @@ final class SwarmTarget implements CommitTarget {
     return target;
   }
 
-  /** What the first manager has. */
+  /** Returns the committed state of the first manager. */
   View view() {
     return stores.get(0).view();
   }
@@ -91,7 +94,7 @@ final class SwarmTarget implements CommitTarget {
 
           @Override
           public void lost() {
-            // the run fails with its next write
+            // The benchmark fails at its next write.
           }
         });
     loops.add(loop);

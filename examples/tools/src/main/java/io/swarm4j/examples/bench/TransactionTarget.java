@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A swarm of three managers in this JVM, each with a directory of its own. A write is a call of
- * {@code transact} with a request id, which also stores its receipt.
+ * Writes through the public API of a swarm with three managers in this JVM, each with its own
+ * directory. Each write is a transaction with a request id, so it also stores a receipt for
+ * deduplication.
  */
 final class TransactionTarget implements CommitTarget {
   private final BenchFolder folder = BenchFolder.make();
@@ -21,7 +22,8 @@ final class TransactionTarget implements CommitTarget {
   @Override
   public CompletionStage<?> put(int key, byte[] value) {
     long number = requests.incrementAndGet();
-    byte[] changed = value.clone(); // a value that stays the same would not be written
+    // Vary the value, because an unchanged value would not be written.
+    byte[] changed = value.clone();
     ByteBuffer.wrap(changed).putLong(number);
     return swarm.transactAsync("r" + number, tx -> tx.put(records, "c" + key, changed));
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A rolling update of 1,000 replicas, 50 at a time and without delay, over 100 nodes whose tasks
- * take no time: what is left is the engine's own share.
+ * Measures a rolling update of 1,000 replicas on 100 nodes, 50 at a time and without a delay. The
+ * tasks start and stop instantly, so the result is the orchestrator's own overhead.
  */
 final class UpdateBench {
   private static final int NODES = 100;
@@ -83,7 +83,7 @@ final class UpdateBench {
     return (System.nanoTime() - begin) / 1e9;
   }
 
-  /** CPU time of the process, in nanoseconds. */
+  /** Returns the CPU time of this process in nanoseconds, or 0 if the JVM does not report it. */
   private static long cpu() {
     return ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The usage of 1,000 Java tasks on three managers and two workers, which talk by TLS: how long a
- * manager that does not lead waits for it, and what it costs all nodes together.
+ * Benchmarks collecting the resource usage of 1,000 Java tasks on three managers and two workers
+ * that communicate over TLS. It measures the latency of a query on a follower, and the CPU usage of
+ * all nodes together.
  */
 final class UsageBench {
   private static final int TASKS = 1_000;
@@ -26,10 +27,15 @@ final class UsageBench {
   private static final int QUESTIONS = 20;
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
-  /** As the autoscaler asks. */
+  /**
+   * The query interval for which the CPU usage is reported. The autoscaler uses the same interval.
+   */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** Each task works a little, so that every sample differs from the one before. */
+  /**
+   * The image of the tasks. Each task wakes up periodically, so that every usage sample differs
+   * from the previous one.
+   */
   private static final JvmImages IMAGES =
       JvmImages.builder()
           .image(
@@ -115,7 +121,7 @@ final class UsageBench {
         new Measurement("usage: 1,000 tasks, every 5 s", "% of a core", percent, false, 1, ""));
   }
 
-  /** Of all Java threads but those of the tasks. */
+  /** Returns the CPU time of all Java threads except those of the tasks, in nanoseconds. */
   private static long cpuOfNodes() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long nanos = 0;

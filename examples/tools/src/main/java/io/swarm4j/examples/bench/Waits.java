@@ -6,7 +6,10 @@ import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Ends a benchmark whose wait has failed, because its figure would be that of the time-out. */
+/**
+ * Wait helpers that throw an exception on failure. A benchmark that ignored a failed wait would
+ * report the timeout as its result.
+ */
 final class Waits {
   private Waits() {}
 

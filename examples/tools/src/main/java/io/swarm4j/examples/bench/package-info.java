@@ -1,4 +1,7 @@
-/** Whole-system benchmarks: {@code examples/run bench NAME}. */
+/**
+ * The whole-system benchmarks, which {@code examples/run bench NAME} runs. Start reading at {@code
+ * Benchmark}, which lists them all.
+ */
 @NullMarked
 package io.swarm4j.examples.bench;
 
