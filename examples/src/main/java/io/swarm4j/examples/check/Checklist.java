@@ -3,14 +3,14 @@ package io.swarm4j.examples.check;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** Runs checks one after the other and prints a line for each. */
+/** Runs checks one after another and prints the result of each on one line. */
 final class Checklist {
   private final PrintStream out;
   private final long start = System.nanoTime();
   private int passed;
   private int failed;
 
-  /** What a check found instead of what it expected. */
+  /** Thrown when a check observes something other than what it expected. */
   static final class Mismatch extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -19,15 +19,15 @@ final class Checklist {
     }
   }
 
-  /** A check. */
+  /** One item of a checklist. */
   @FunctionalInterface
   interface Check {
 
     /**
-     * Runs it.
+     * Runs the check.
      *
-     * @return what else there is to say, may be empty
-     * @throws Mismatch if it fails
+     * @return details to print after the check's name, or an empty string
+     * @throws Mismatch if the check fails
      */
     String run() throws Exception;
   }
@@ -36,14 +36,17 @@ final class Checklist {
     this.out = out;
   }
 
-  /** Fails the current check unless {@code holds}. */
+  /** Fails the current check with a {@link Mismatch} unless {@code holds} is true. */
   static void expect(boolean holds, String expected, Object seen) {
     if (!holds) {
       throw new Mismatch(expected, seen);
     }
   }
 
-  /** Runs a check; a failed one does not keep the others from running. */
+  /**
+   * Runs a check and prints its result. A failure is counted but not thrown, so that later checks
+   * still run.
+   */
   void check(String what, Check check) {
     try {
       String more = check.run();
@@ -58,12 +61,12 @@ final class Checklist {
     }
   }
 
-  /** Tells that something could not be checked here, which is not a failure. */
+  /** Prints that a check cannot run on this machine. This does not count as a failure. */
   void skip(String what, String why) {
     out.println("skip " + what + ": " + why);
   }
 
-  /** Prints the sum; whether all checks have passed. */
+  /** Prints the totals and returns whether all checks have passed. */
   boolean summary() {
     Duration took = Duration.ofNanos(System.nanoTime() - start);
     out.printf(

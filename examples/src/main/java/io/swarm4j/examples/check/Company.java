@@ -22,7 +22,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The stack under check, as its clients and its operator see it. */
+/**
+ * Sends requests to the quickstart's "company" stack and inspects its services. The stack has two
+ * tiers, in which the service "balance" calls the service "customer".
+ */
 final class Company {
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -49,7 +52,7 @@ final class Company {
     return stack + "_customer";
   }
 
-  /** Where a node answers for the tier in front. */
+  /** Returns the socket address of the balance service's published port on a node. */
   InetSocketAddress at(String nodeAddress) {
     return new InetSocketAddress(nodeAddress, publishedPort());
   }
@@ -58,12 +61,15 @@ final class Company {
     return swarm.services().get(balance()).endpoint().ports().get(0).published();
   }
 
-  /** Where all nodes that are in reach answer. */
+  /** Returns the socket address of the balance service's published port on every running node. */
   List<InetSocketAddress> everywhere() {
     return swarm.nodeAddresses().values().stream().map(this::at).toList();
   }
 
-  /** A successful answer. */
+  /**
+   * Sends a GET request and returns the response body. Fails the current check unless the status is
+   * 2xx.
+   */
   String get(InetSocketAddress server, String path) throws IOException {
     Reply reply = HttpGet.of(server, path, ANSWER);
     expect(
@@ -74,8 +80,9 @@ final class Company {
   }
 
   /**
-   * The tasks that have taken part in an answer, the one in front first. A container tells its host
-   * name, which has a dash where the task's name has a dot.
+   * Returns the names of the tasks that contributed to a response, front tier first. A container
+   * reports its host name, such as {@code web-1}, which is converted to the task name {@code
+   * web.1}.
    */
   static List<String> answerers(String body) {
     List<String> names = new ArrayList<>();
@@ -85,7 +92,9 @@ final class Company {
     return names;
   }
 
-  /** The tasks that have answered, after enough calls that each should have had its turn. */
+  /**
+   * Sends ten requests per expected task, and returns the names of the tier's tasks that responded.
+   */
   private Set<String> answering(String path, int expected, String tier) throws IOException {
     Set<String> seen = new TreeSet<>();
     List<InetSocketAddress> servers = everywhere();
@@ -97,7 +106,10 @@ final class Company {
     return seen;
   }
 
-  /** Expects that requests reach each running task of the tier and no other. */
+  /**
+   * Checks that requests reach every running task of a tier and no other task. Returns the names of
+   * those tasks.
+   */
   String expectSpread(String path, String tier) throws IOException {
     Set<String> wanted = new TreeSet<>();
     View view = swarm.view();
@@ -107,7 +119,7 @@ final class Company {
     return String.join(", ", seen);
   }
 
-  /** The tasks of a tier that run and shall run. */
+  /** Returns the tasks of a service that are running and have not been told to stop. */
   static List<Task> alive(View view, String tier) {
     Service service = view.serviceNamed(tier);
     return service == null
@@ -121,7 +133,7 @@ final class Company {
     return alive(swarm.view(), tier);
   }
 
-  /** Expects that a tier becomes what its spec says, with that many tasks. */
+  /** Checks that a service converges within the timeout and has the given number of tasks. */
   void expectConverged(String tier, int tasks) {
     Convergence outcome = swarm.services().await(tier, TIMEOUT);
     expect(
@@ -130,19 +142,19 @@ final class Company {
         outcome instanceof Convergence.Converged other ? other.tasks() : outcome);
   }
 
-  /** Waits for a condition. */
+  /** Checks that the swarm's state satisfies a condition within the timeout. */
   void expectSoon(String what, Predicate<View> condition) {
     expect(
         swarm.await(condition, TIMEOUT), what + " within " + TIMEOUT.toSeconds() + " s", state());
   }
 
-  /** Scales a tier and expects that it gets there. */
+  /** Scales a service and checks that it converges to that number of tasks. */
   void scale(String tier, int replicas) {
     swarm.services().scale(tier, replicas);
     expectConverged(tier, replicas);
   }
 
-  /** Tasks of any tier on a node that run or shall run. */
+  /** Counts the tasks on a node that are meant to run or have not terminated yet. */
   static long busyTasks(View view, String node) {
     return view.nodes().stream()
         .filter(each -> each.hostname().equals(node))
@@ -151,7 +163,7 @@ final class Company {
         .count();
   }
 
-  /** Host names of the workers. */
+  /** Returns the host names of the workers. */
   List<String> workers() {
     return swarm.nodes().list().stream()
         .filter(node -> node.role() == Node.NodeRole.WORKER)
@@ -159,7 +171,7 @@ final class Company {
         .toList();
   }
 
-  /** A line about each tier, for failures. */
+  /** Returns a summary of the tasks of both tiers, for failure messages. */
   String state() {
     View view = swarm.view();
     return Map.of(

@@ -23,11 +23,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tries out on a live swarm what the quickstart promises: traffic reaches all tasks, services
- * scale, and nothing that happens to tasks or nodes changes how many there are.
+ * Verifies the quickstart's claims on a running swarm. Traffic must reach all tasks, services must
+ * scale, and the number of tasks must be restored after failures of tasks and nodes.
+ *
+ * <p>The checks run in a fixed order on the calling thread and share one swarm and one stack. That
+ * keeps the run short, but a failed check can make later ones fail too.
  */
 public final class CompanyCheck {
-  /** How long a node that became active again is watched for tasks that move back. */
+  /** How long to watch a reactivated node, to verify that no tasks move back to it. */
   private static final Duration STILLNESS = Duration.ofMillis(500);
 
   private static final String PAGE = "/balance/1";
@@ -45,11 +48,13 @@ public final class CompanyCheck {
   }
 
   /**
-   * Starts the swarm, checks it, closes it, and checks that nothing is left.
+   * Starts a swarm, runs all checks, closes the swarm, and checks that it left no threads or open
+   * ports.
    *
-   * @param builder of a swarm with two workers at least
-   * @param heartbeat of its nodes: short, so that a lost node is noticed soon
-   * @return whether all is well
+   * @param builder the builder of a swarm with at least two workers
+   * @param heartbeat the nodes' heartbeat period, which should be short so that a lost node is
+   *     noticed quickly
+   * @return whether all checks passed
    */
   public static boolean run(
       Swarm.Builder builder, Duration heartbeat, Stack stack, PrintStream out) {

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What a swarm could leave behind in this JVM: threads and open ports. */
+/** Detects threads and open ports that a closed swarm has left in this JVM. */
 final class Leftovers {
   private static final int CONNECT_MILLIS = 1_000;
 
@@ -22,9 +22,9 @@ final class Leftovers {
   }
 
   /**
-   * Of a swarm that runs.
+   * Records the thread names and ports to check later. The swarm must still be running.
    *
-   * @param servers where it answers now
+   * @param servers the addresses on which the swarm currently accepts connections
    */
   static Leftovers of(Swarm swarm, List<InetSocketAddress> servers) {
     String name = Pattern.quote(swarm.name());
@@ -33,7 +33,7 @@ final class Leftovers {
     return leftovers;
   }
 
-  /** Expects that the closed swarm has left nothing. */
+  /** Checks that the closed swarm has left no thread and no open port. */
   String expectNone() {
     List<String> left = threads();
     expect(left.isEmpty(), "no thread", left);
@@ -49,7 +49,7 @@ final class Leftovers {
         .toList();
   }
 
-  /** Whether anybody takes connections there. */
+  /** Returns whether a TCP connection to the address succeeds. */
   static boolean answers(InetSocketAddress server) {
     try (Socket socket = new Socket()) {
       socket.connect(server, CONNECT_MILLIS);

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Clients that call without pause until closed, and count the answers. */
+/**
+ * Runs HTTP clients that send requests continuously until this object is closed, and counts the
+ * successes and failures.
+ */
 final class Traffic implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -28,7 +31,7 @@ final class Traffic implements AutoCloseable {
     this.path = path;
   }
 
-  /** Starts to call {@code path} of each of {@code servers} in turn. */
+  /** Starts the clients, which request {@code path} from each of the servers in turn. */
   static Traffic start(List<InetSocketAddress> servers, String path) {
     Traffic traffic = new Traffic(servers, path);
     for (int i = 0; i < CLIENTS; i++) {
@@ -62,7 +65,10 @@ final class Traffic implements AutoCloseable {
     firstLoss.compareAndSet("", what);
   }
 
-  /** Ends the calls; none may be lost. */
+  /**
+   * Stops the clients, and fails the current check if any request failed or none was sent. Returns
+   * a summary.
+   */
   String requireNoLoss() {
     close();
     int calls = answered.get() + lost.get();

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One line for each new state of a task or node, for output that goes to a file or pipe. A reason
- * for which tasks of a service fail again and again is told once, and then each time that its count
- * has grown tenfold.
+ * Prints one line for each state change of a task or node, for output that goes to a file or a
+ * pipe. If the tasks of a service keep failing for the same reason, the reason is printed the first
+ * time, and then on the 10th, the 100th and so on.
  */
 public final class PlainProgress implements Consumer<SwarmEvent> {
   private final Swarm swarm;
@@ -34,7 +34,10 @@ public final class PlainProgress implements Consumer<SwarmEvent> {
     this.out = out;
   }
 
-  /** Prints what happens from now on, until closed. */
+  /**
+   * Starts to print the swarm's events, and returns a handle that stops the printing when it is
+   * closed.
+   */
   public static AutoCloseable of(Swarm swarm, PrintStream out) {
     return swarm.watch(new PlainProgress(swarm, out));
   }

@@ -1,12 +1,12 @@
 package io.swarm4j.examples.terminal;
 
-/** Why tasks do not run, in words for a user at a terminal. */
+/** Shortens the error messages of tasks for display in a terminal. */
 public final class Reasons {
   private static final String OTHER_IMAGES = " \\(registered: [^)]*\\)";
 
   private Reasons() {}
 
-  /** A reason without the names of all images that would have been there. */
+  /** Returns an error message without the list of registered images that it may contain. */
   public static String brief(String reason) {
     return reason.replaceAll(OTHER_IMAGES, "");
   }

@@ -4,13 +4,16 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * The lower part of a terminal, drawn anew in place again and again.
+ * Redraws a block of lines in place at the bottom of a terminal.
  *
- * <p>The script that starts the examples tells whether there is a terminal, and how high it is:
- * what Java says about that differs between its versions.
+ * <p>The script that starts the examples reports whether there is a terminal and how many rows it
+ * has, because Java's own terminal detection differs between versions.
  */
 public final class Screen {
-  /** Set by the script to the number of rows, if the output goes to a terminal. */
+  /**
+   * The system property in which {@code examples/run} passes the number of terminal rows. It is set
+   * only if the output goes to a terminal.
+   */
   private static final String ROWS = "examples.terminal.rows";
 
   private static final String NO_WRAP = "\033[?7l";
@@ -27,12 +30,12 @@ public final class Screen {
     this.rows = rows;
   }
 
-  /** Whether the output goes to a terminal. */
+  /** Returns whether standard output goes to a terminal, as reported by {@code examples/run}. */
   public static boolean isTerminal() {
     return Integer.getInteger(ROWS, 0) > 0;
   }
 
-  /** The terminal. */
+  /** Returns a screen that draws to {@code out} and has the height of the terminal. */
   public static Screen of(PrintStream out) {
     return of(out, Integer.getInteger(ROWS, 0));
   }
@@ -41,7 +44,10 @@ public final class Screen {
     return new Screen(out, Math.max(5, rows));
   }
 
-  /** Puts {@code lines} where the last ones were; those for which there is no room are left out. */
+  /**
+   * Replaces the previously drawn lines with new ones. Lines that do not fit in the terminal are
+   * omitted, and their number is shown instead.
+   */
   public void draw(List<String> lines) {
     StringBuilder text = new StringBuilder(NO_WRAP);
     if (drawn > 0) {

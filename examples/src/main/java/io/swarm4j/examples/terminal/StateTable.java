@@ -19,18 +19,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A state of a swarm as tables: its nodes, services and tasks. */
+/** Formats the state of a swarm as text tables of its nodes, services and tasks. */
 public final class StateTable {
-  /** For how long an ended task is still shown. */
+  /** How long a task stays in the table after it has terminated. */
   private static final Duration AFTERGLOW = Duration.ofSeconds(10);
 
   private StateTable() {}
 
   /**
-   * The tables.
+   * Returns the lines of the tables of nodes, services and tasks.
    *
-   * @param now the time that ages are reckoned to
-   * @param styled whether the lines carry escape codes for colours
+   * @param now the current time, from which ages are computed
+   * @param styled whether the lines contain ANSI escape codes for colors
    */
   public static List<String> lines(View view, Instant now, boolean styled) {
     List<String> lines = new ArrayList<>(nodes(view).lines(styled));
@@ -148,7 +148,7 @@ public final class StateTable {
     return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /** A time span as people say it, such as {@code 12 s} or {@code 3 min}. */
+  /** Formats a duration in a single unit, such as {@code 12 s} or {@code 3 min}. */
   static String age(Duration age) {
     if (age.compareTo(Duration.ofMinutes(2)) < 0) {
       return Math.max(0, age.toSeconds()) + " s";

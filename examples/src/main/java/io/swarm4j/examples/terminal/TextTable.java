@@ -3,20 +3,20 @@ package io.swarm4j.examples.terminal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of text whose columns are as wide as their widest cell. */
+/** A text table in which each column is as wide as its widest cell. */
 final class TextTable {
   private static final String GAP = "  ";
 
   private final List<List<Cell>> rows = new ArrayList<>();
 
-  /** A piece of text and how it looks. */
+  /** The text and style of one table cell. Control characters in the text are escaped. */
   record Cell(String text, Style style) {
     Cell {
       text = Visible.text(text);
     }
   }
 
-  /** Looks of a terminal. */
+  /** A text style, with its ANSI escape code. */
   enum Style {
     PLAIN(""),
     BOLD("\033[1m"),
@@ -39,7 +39,7 @@ final class TextTable {
     rows.add(row);
   }
 
-  /** Adds a row: cells, or anything else as plain text. */
+  /** Adds a row. A value that is not a {@link Cell} is shown as plain text. */
   TextTable row(Object... values) {
     List<Cell> row = new ArrayList<>();
     for (Object value : values) {
@@ -49,7 +49,7 @@ final class TextTable {
     return this;
   }
 
-  /** The lines, without blanks at their ends. */
+  /** Returns the lines of the table, without trailing spaces. */
   List<String> lines(boolean styled) {
     List<Integer> widths = new ArrayList<>();
     for (List<Cell> row : rows) {

@@ -2,11 +2,16 @@ package io.swarm4j.examples.terminal;
 
 import java.util.Locale;
 
-/** Text of users for a terminal, which would obey control characters in it. */
+/**
+ * Escapes user-supplied text for printing to a terminal, which would otherwise interpret the
+ * control characters in it.
+ */
 public final class Visible {
   private Visible() {}
 
-  /** The same text with each control character as its code, such as {@code \\u001b}. */
+  /**
+   * Returns the text with each control or format character replaced by its Unicode escape sequence.
+   */
   public static String text(String text) {
     if (text.chars().noneMatch(Visible::isObeyed)) {
       return text;
@@ -24,7 +29,10 @@ public final class Visible {
     return shown.toString();
   }
 
-  /** Control characters, and those that turn the direction of what follows. */
+  /**
+   * Returns whether a character is a control character or a format character, such as one that
+   * changes the text direction.
+   */
   private static boolean isObeyed(int each) {
     return Character.isISOControl(each) || Character.getType(each) == Character.FORMAT;
   }

@@ -23,7 +23,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code examples/run compare}: Docker's swarm mode as an oracle. */
+/**
+ * The {@code compare} command. It sends the same docker commands to Swarm4J and to Docker's swarm
+ * mode, which serves as the reference, and reports the differences.
+ */
 @Command(
     name = "compare",
     mixinStandardHelpOptions = true,
@@ -121,7 +124,10 @@ public final class CompareCommand implements Callable<Integer> {
     return differing.isEmpty() ? 0 : 1;
   }
 
-  /** As on a server, and with the name of Docker's host. */
+  /**
+   * Starts a Swarm4J server process on the second test host. The node is named h1, like the host
+   * that runs Docker's swarm mode.
+   */
   private static Process startNode(TestBed bed, Path folder) throws IOException {
     List<String> command =
         new ArrayList<>(bed.on(1, System.getProperty("java.home") + "/bin/java"));
@@ -138,7 +144,7 @@ public final class CompareCommand implements Callable<Integer> {
         .start();
   }
 
-  /** The address of its Engine API, once it serves that. */
+  /** Waits until the node serves its Engine API, and returns the API's address. */
   private static String awaitNode(Process node, Path folder)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();

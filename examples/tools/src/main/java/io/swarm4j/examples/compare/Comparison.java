@@ -11,11 +11,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Takes sequences to both swarms, and compares the answer and the state after each command. */
+/**
+ * Runs command sequences against Docker's swarm mode and Swarm4J, and compares the output and the
+ * state after each command.
+ */
 final class Comparison {
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /** For how long states that are at rest and do not change may differ. */
+  /** How long two settled, unchanging states may differ before the difference is reported. */
   private static final Duration AT_REST = Duration.ofSeconds(6);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -30,14 +33,19 @@ final class Comparison {
     this.declared = declared;
   }
 
-  /** A command of a sequence after which the two differ, and how. */
+  /**
+   * The differences between the two swarms after one command.
+   *
+   * @param step the index of the command in its sequence
+   */
   record Finding(int step, List<String> differences) {}
 
   private record States(Snapshot dockers, Snapshot own) {}
 
   /**
-   * Begins with empty swarms, and ends early once their states differ, or a roll-out cannot end:
-   * what further commands do to that is declared to differ.
+   * Runs a sequence on two emptied swarms and returns the differences. It stops early once the
+   * states or exit codes differ, or a roll-out is stalled. The effect of further commands on a
+   * stalled roll-out is a documented difference.
    */
   List<Finding> run(List<Step> steps) throws IOException, InterruptedException {
     List<Finding> findings = new ArrayList<>();
@@ -92,7 +100,10 @@ final class Comparison {
     }
   }
 
-  /** Waits until both are at rest and agree, or until that is not to be expected any more. */
+  /**
+   * Polls both swarms until they have settled and agree, and returns their states. It gives up when
+   * a difference persists between settled swarms, or after a timeout.
+   */
   private States settled() throws InterruptedException {
     long begun = System.nanoTime();
     long changed = begun;
@@ -146,7 +157,11 @@ final class Comparison {
     return rest.isEmpty() ? "(nothing)" : rest;
   }
 
-  /** The order of lines and the width of columns follow from ids. */
+  /**
+   * Returns a command's output and exit code in a form that can be compared between swarms. Ids and
+   * times become placeholders. Lines are sorted and whitespace is collapsed, because their order
+   * and the column widths depend on ids.
+   */
   private static String normal(Answer answer, Snapshot state) {
     return state
             .normal(answer.text())

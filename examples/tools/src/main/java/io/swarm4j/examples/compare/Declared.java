@@ -4,7 +4,10 @@ import io.swarm4j.examples.compare.Snapshot.Field;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The differences that {@code docs/differences.md} declares. */
+/**
+ * Decides whether a difference between Docker and Swarm4J is one that {@code docs/differences.md}
+ * documents.
+ */
 final class Declared {
   private static final Pattern FIELD =
       Pattern.compile(
@@ -17,19 +20,26 @@ final class Declared {
 
   private final List<String> fields;
 
-  /** Reads the fields that a page names, such as {@code container Config.Hostname}. */
+  /**
+   * Extracts the names of the fields that may differ, such as {@code container Config.Hostname},
+   * from the text of the page.
+   */
   Declared(String page) {
     fields = FIELD.matcher(page).results().map(each -> each.group(1)).toList();
   }
 
-  /** Whether a field may differ. */
+  /**
+   * Returns whether the difference between Docker's value and Swarm4J's value of a field is
+   * documented.
+   */
   boolean covers(Field field, String dockers, String ours) {
     if (ours.startsWith(dockers + ", waits: ")) {
       return true;
     }
     String name = field.kind() + " " + field.path();
     if (name.startsWith("service UpdateStatus.")) {
-      // Tasks that should have been replaced show in their specs and containers.
+      // This hides no missed replacement, because that would show in the tasks' specs and
+      // containers.
       return ours.isEmpty() && dockers.matches("(update )?completed|updating|update in progress");
     }
     if (name.equals("network IPAM.Config")) {
@@ -39,7 +49,7 @@ final class Declared {
     return fields.stream().anyMatch(each -> name.equals(each) || name.startsWith(each + "."));
   }
 
-  /** The same for a service that has no task left. */
+  /** Returns whether a difference in a field is documented for a service that has no tasks. */
   boolean coversWithoutTasks(Field field, String dockers, String ours) {
     return field.path().startsWith("UpdateStatus.")
         && dockers.isEmpty()
@@ -50,14 +60,17 @@ final class Declared {
     return pools.replaceAll("Gateway=[^,]*, ", "");
   }
 
-  /** Whether a command rolls back an update that has changed nothing. */
+  /** Returns whether a command rolls back an update that did not change the spec. */
   boolean undoesNothing(Step step, Snapshot before) {
     List<String> words = step.words();
     return (words.get(1).equals("rollback") || words.contains("--rollback"))
         && before.repeatsSpec(words.get(words.size() - 1));
   }
 
-  /** Whether two answers say the same. Engines differ in capitals from version to version. */
+  /**
+   * Returns whether two command outputs are equal or differ only in a documented way. Case is
+   * ignored, because capitalization varies between Docker versions.
+   */
   boolean agree(Step step, String dockers, String ours) {
     boolean bothRefuse = !dockers.endsWith(SUCCESS) && !ours.endsWith(SUCCESS);
     return dockers.equalsIgnoreCase(ours)

@@ -3,11 +3,12 @@ package io.swarm4j.examples.compare;
 import java.util.List;
 
 /**
- * The options that sequences draw from. In {@code <a|b>} one of the words is drawn. Where {@code
- * create} and {@code update} differ, {@code [-add]} is for updates alone.
+ * The docker options from which random command sequences are built. In {@code <a|b>}, one of the
+ * alternatives is chosen at random. {@code [-add]} becomes {@code -add} in {@code service update}
+ * and is dropped in {@code service create}.
  */
 final class Flags {
-  /** With which a container starts and keeps running. */
+  /** Options with which a container still starts and keeps running. */
   static final List<String> HARMLESS =
       List.of(
           "--env[-add] <A=1|A=2|B=|C=x~y|SLOT={{.Task.Slot}}|NAME={{.Service.Name}}>",
@@ -54,7 +55,10 @@ final class Flags {
           "--constraint[-add] <node.role==manager|node.platform.os==linux|node.labels.zone!=z>",
           "--no-healthcheck");
 
-  /** For services whose tasks no node takes. */
+  /**
+   * Options that could keep a container from running. They are used only for services whose tasks
+   * are never scheduled.
+   */
   static final List<String> ANY =
       List.of(
           "--entrypoint <sh|sh~-c>",
@@ -76,7 +80,7 @@ final class Flags {
           "--rollback-failure-action <pause|continue>",
           "--rollback-max-failure-ratio 1");
 
-  /** For updates alone. */
+  /** Options that only {@code service update} accepts, most of which remove a setting. */
   static final List<String> REMOVALS =
       List.of(
           "--force",
@@ -97,7 +101,7 @@ final class Flags {
           "--placement-pref-rm spread=node.labels.zone",
           "--constraint-rm node.role==manager");
 
-  /** What the swarm must refuse, since the command line does not. */
+  /** Invalid options that the docker CLI passes on, so that the swarm must reject them. */
   static final List<String> MISTAKES =
       List.of(
           "--limit-memory 1m",
@@ -129,7 +133,7 @@ final class Flags {
           "--subnet 10.77.3.0/24 --gateway 10.77.3.<1|254>",
           "--subnet 10.77.4.0/24 --ip-range 10.77.4.128/25");
 
-  /** Members of a service in a stack file. */
+  /** Properties of a service in a stack file. */
   static final List<String> STACK =
       List.of(
           "environment: {A: \"<1|2>\"}",

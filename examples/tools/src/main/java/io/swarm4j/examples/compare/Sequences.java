@@ -10,12 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Draws the commands of a sequence from its seed. It does not hear the answers, so some commands
- * name what is not there. One sequence in five runs containers; in the others the tasks wait for a
- * node, which costs little.
+ * Generates a random sequence of docker commands from a seed. The generator does not see the
+ * results, so some commands refer to objects that do not exist. One sequence in five runs
+ * containers. In the others the tasks stay pending, which is much cheaper.
  */
 final class Sequences {
-  /** Of a registry on each host's loopback that is closed, so that the host's own copy runs. */
+  /**
+   * The image of the services. Its registry is a closed port on the host's loopback interface, so
+   * the pull fails and the host's local copy is used.
+   */
   static final String IMAGE = "127.0.0.1:1/app";
 
   private static final int LENGTH = 10;
@@ -107,9 +110,10 @@ final class Sequences {
                       : kind < 30 && update
                           ? Flags.REMOVALS
                           : kind < 50 && !runs ? Flags.ANY : Flags.HARMLESS));
-      // Docker never lets go of the networks of a job's tasks.
+      // Docker never releases the networks of a job's tasks.
       boolean leaks = jobs.contains(service.toLowerCase(Locale.ROOT)) && flag.contains("--network");
-      // Both store a relative path, and then reject task after task: no state at rest follows.
+      // Both swarms accept a relative mount path and then reject one task after another, so they
+      // never settle.
       boolean loops = runs && flag.contains("=relative");
       if (!leaks && !loops) {
         flags.add(flag.replace("[-add]", update ? "-add" : ""));

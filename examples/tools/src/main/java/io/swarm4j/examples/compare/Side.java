@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A swarm of one node as its user has it: by the docker command line and the Engine API. */
+/**
+ * A client for one of the two single-node swarms under comparison. It runs commands with the docker
+ * CLI and reads the state through the Engine API.
+ */
 final class Side implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -31,9 +34,9 @@ final class Side implements AutoCloseable {
   private final JsonNode settings;
 
   /**
-   * Of the node that answers at an address.
+   * Creates a client for the node whose Engine API has the given address.
    *
-   * @param folder for the command line's settings and output
+   * @param folder the folder for the CLI's configuration and output
    */
   Side(String address, Path folder) throws IOException {
     this.address = address;
@@ -46,10 +49,10 @@ final class Side implements AutoCloseable {
     this.settings = get("/swarm").path("Spec");
   }
 
-  /** What a command has printed, on both streams, and its exit code. */
+  /** The exit code of a command, and its standard output and error output combined. */
   record Answer(int exit, String text) {}
 
-  /** Begins a command; {@link #answer} follows. */
+  /** Starts a docker command. Pass the returned process to {@link #answer} to get the result. */
   Process begin(Step step) throws IOException {
     List<String> words =
         new ArrayList<>(List.of("docker", "--config", folder.toString(), "-H", address));
@@ -73,12 +76,19 @@ final class Side implements AutoCloseable {
     return new Answer(process.exitValue(), Files.readString(folder.resolve("output")));
   }
 
-  /** What the Engine API answers; a missing node if it refuses. */
+  /**
+   * Sends a GET request to the Engine API and returns the JSON response, or a {@code MissingNode}
+   * if the status is not 200.
+   */
   JsonNode get(String path) {
     return send(Request.builder().method(Request.Method.GET), path);
   }
 
-  /** Asks for the removal of all that sequences make; whether nothing was there. */
+  /**
+   * Requests the removal of the objects that sequences create, and returns whether none was left.
+   * Call it repeatedly until it returns true, at which point it also resets the node and the swarm
+   * settings.
+   */
   boolean clear() {
     boolean clean = removeAll("services", "ID");
     for (JsonNode task : get("/tasks")) {
@@ -96,7 +106,10 @@ final class Side implements AutoCloseable {
     return clean;
   }
 
-  /** What keeps it from being empty. */
+  /**
+   * Describes the remaining tasks and networks, for the error message when the swarm cannot be
+   * emptied.
+   */
   String leftovers() {
     return "tasks "
         + get("/tasks").findValues("Status")

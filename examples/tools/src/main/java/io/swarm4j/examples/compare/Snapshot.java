@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The state of a swarm without what must differ between two: ids become names, and times, addresses
- * and ports that the swarm chooses become placeholders.
+ * The state of a swarm, normalized so that it can be compared with that of another swarm. Ids are
+ * replaced by names, and timestamps are dropped. Addresses and ports that the swarm chooses are
+ * replaced by placeholders.
  */
 final class Snapshot {
   private static final Pattern ID = Pattern.compile("\\b(?:[0-9a-z]{25}|[0-9a-f]{64})\\b");
@@ -30,11 +31,11 @@ final class Snapshot {
   private boolean stalled;
 
   /**
-   * A field of an inspection.
+   * Identifies one field in the inspect output of an object.
    *
-   * @param kind such as {@code service}
-   * @param object its name
-   * @param path such as {@code Spec.Labels.tier}
+   * @param kind the kind of object, such as {@code service}
+   * @param object the name of the object
+   * @param path the path of the field, such as {@code Spec.Labels.tier}
    */
   record Field(String kind, String object, String path) implements Comparable<Field> {
     @Override
@@ -79,7 +80,10 @@ final class Snapshot {
     }
   }
 
-  /** Docker keeps the tasks of removed jobs for ever, if they have ended or have no node. */
+  /**
+   * Returns whether a task has terminated or is still pending. Docker keeps such tasks of removed
+   * jobs forever, so the comparison ignores them once their service is gone.
+   */
   static boolean isInert(JsonNode task) {
     String state = task.at("/Status/State").asText();
     return ENDED.contains(state) || state.equals("pending");
@@ -89,7 +93,11 @@ final class Snapshot {
     return network.path("Scope").asText().equals("swarm") && !network.path("Ingress").asBoolean();
   }
 
-  /** Slots are left out: which of equal tasks a smaller service keeps is a matter of chance. */
+  /**
+   * Adds the task states of each service, and the spec and container of one running task. Slot
+   * numbers are omitted, because it is arbitrary which of several equal tasks survives a
+   * scale-down.
+   */
   private void addTasks(Side side, JsonNode tasks) {
     Map<String, List<String>> states = new TreeMap<>();
     Map<String, JsonNode> running = new TreeMap<>();
@@ -129,7 +137,10 @@ final class Snapshot {
         });
   }
 
-  /** Jobs have none, though a rollback leaves its state in both swarms. */
+  /**
+   * Records whether a service has a roll-out that is in progress or stalled. Jobs are skipped
+   * because they have no roll-outs, although a rollback sets their update status in both swarms.
+   */
   private void noteRollOut(JsonNode service, JsonNode tasks) {
     String state = service.at("/UpdateStatus/State").asText();
     JsonNode mode = service.at("/Spec/Mode");
@@ -149,12 +160,12 @@ final class Snapshot {
     }
   }
 
-  /** Whether the previous spec of a service is the same as its current one. */
+  /** Returns whether the previous spec of a service equals its current spec. */
   boolean repeatsSpec(String service) {
     return repeating.contains(service.toLowerCase(Locale.ROOT));
   }
 
-  /** Whether a roll-out waits for a task that no node takes. */
+  /** Returns whether a roll-out is waiting for a task that cannot be scheduled. */
   boolean isStalled() {
     return stalled;
   }
@@ -177,7 +188,10 @@ final class Snapshot {
     }
   }
 
-  /** Empty for all that a client reads as absent; lists count as sets. */
+  /**
+   * Returns a canonical text for a JSON value. Values that clients treat as absent, such as 0 and
+   * false, become an empty string. Lists are sorted, so their order is ignored.
+   */
   private String text(JsonNode value) {
     List<String> parts = new ArrayList<>();
     if (value.isObject()) {
@@ -195,7 +209,10 @@ final class Snapshot {
     return parts.isEmpty() ? "" : parts.stream().sorted().toList().toString();
   }
 
-  /** A text of this swarm, without what must differ. Sequences give subnets out of 10.77/16. */
+  /**
+   * Replaces the ids in a text by names, and the addresses and ports that the swarm chose by
+   * placeholders. Subnets in 10.77.0.0/16 are kept, because the command sequences specify them.
+   */
   String normal(String text) {
     return ID.matcher(text)
         .replaceAll(id -> Matcher.quoteReplacement(names.getOrDefault(id.group(), "<id>")))
@@ -208,12 +225,12 @@ final class Snapshot {
     return fields;
   }
 
-  /** Whether nothing is under way. */
+  /** Returns whether no task is changing its state and no roll-out is making progress. */
   boolean isSettled() {
     return underWay.isEmpty();
   }
 
-  /** What is under way. */
+  /** Describes the task changes and roll-outs that are still in progress. */
   String activity() {
     return underWay + " under way";
   }

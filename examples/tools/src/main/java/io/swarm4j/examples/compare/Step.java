@@ -4,14 +4,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One command of the docker command line.
+ * One invocation of the docker CLI.
  *
- * @param words what follows {@code docker}
- * @param input its standard input
+ * @param words the arguments after {@code docker}
+ * @param input the text for its standard input
  */
 record Step(List<String> words, String input) {
 
-  /** Of a line whose words are parted by blanks; a tilde stands for a blank within a word. */
+  /**
+   * Parses a command line whose arguments are separated by spaces. A tilde stands for a space
+   * within an argument.
+   */
   static Step of(String line) {
     return of(line, "");
   }
@@ -22,12 +25,12 @@ record Step(List<String> words, String input) {
         input);
   }
 
-  /** Whether it can change nothing. */
+  /** Returns whether the command only reads the swarm's state. */
   boolean onlyReads() {
     return List.of("ls", "ps", "inspect", "services").contains(words.get(1));
   }
 
-  /** As it is typed into a shell. */
+  /** Returns the command as it would be typed into a shell. */
   @Override
   public String toString() {
     String line =

@@ -10,9 +10,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 
 /**
- * The load of a run: for each manager one client that creates objects, one that reads them, and two
- * that overwrite a few values. They do not wait for each other, so a manager whose write hangs is
- * still read from.
+ * Generates the client load of a {@link FaultRun}. For each manager, one client creates objects,
+ * one reads them, and two overwrite a few values. Each client has its own thread, so a manager
+ * whose write hangs is still read from.
  */
 final class Clients {
   private static final long WRITE_PAUSE_MILLIS = 50;
@@ -20,7 +20,10 @@ final class Clients {
 
   private static final long OVERWRITE_PAUSE_MILLIS = 10;
 
-  /** A manager that is down answers at once, and each such call has an unknown outcome. */
+  /**
+   * The pause after a call with an unknown outcome. A manager that is down fails every call
+   * immediately, which would otherwise fill the history with such calls.
+   */
   private static final long BACKOFF_MILLIS = 1_000;
 
   private final ConfirmedWrites ledger;
@@ -36,7 +39,7 @@ final class Clients {
     this.ledger = ledger;
   }
 
-  /** Begins to write to a manager, and to read from it. */
+  /** Starts the four clients of a manager. */
   void start(String name, ManagerProcess manager) {
     repeat(name + "-writer", WRITE_PAUSE_MILLIS, () -> write(name, manager));
     repeat(
@@ -100,7 +103,10 @@ final class Clients {
     thread.start();
   }
 
-  /** Chooses the managers that get writes, once those under way have ended. All are read from. */
+  /**
+   * Restricts writes to the chosen managers, after waiting for the object creations in progress.
+   * Reads still go to all managers.
+   */
   void writeTo(Predicate<ManagerProcess> chosen) {
     choice.writeLock().lock();
     try {
@@ -110,7 +116,7 @@ final class Clients {
     }
   }
 
-  /** Waits for the requests that are under way. */
+  /** Stops the clients and waits for their requests in progress. */
   void stop() throws InterruptedException {
     over = true;
     for (Thread thread : threads) {

@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code examples/run cluster-faults}: three copies of an application under real faults. */
+/**
+ * The {@code cluster-faults} command. It injects real faults into three processes of an
+ * application, and checks the guarantees of its singleton, shards and schedule.
+ */
 @Command(
     name = "cluster-faults",
     mixinStandardHelpOptions = true,

@@ -18,8 +18,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a {@link MemberCluster} through random faults, one at a time. After each, all work must run
- * again, evenly shared.
+ * Injects random faults into a {@link MemberCluster}, one at a time. After each fault, all work
+ * must be running again and be evenly distributed.
+ *
+ * <p>The object owns the cluster and, if it may create one, a private network. The calling thread
+ * injects the faults. The seed determines the choice of faults, but the processes run in real time,
+ * so a run cannot be reproduced exactly.
  */
 final class ClusterRun implements AutoCloseable {
   private static final Duration CLOCK_STEP = Duration.ofSeconds(10);
@@ -44,7 +48,9 @@ final class ClusterRun implements AutoCloseable {
     UPGRADE
   }
 
-  /** What else happens to the member while its fault lasts. */
+  /**
+   * An additional event, such as an operator's action, that occurs while a member's fault lasts.
+   */
   enum Action {
     NOTHING,
     DRAIN,
@@ -64,7 +70,10 @@ final class ClusterRun implements AutoCloseable {
     this.cluster = new MemberCluster(directory, failover, period(failover));
   }
 
-  /** At least two scheduled runs are due during each failover. */
+  /**
+   * Returns the period of the scheduled job in seconds, chosen so that at least two runs are due
+   * within the failover time.
+   */
   private static int period(Duration failover) {
     return IntStream.of(30, 10, 5, 2)
         .filter(seconds -> 2L * seconds <= failover.toSeconds())
@@ -72,12 +81,18 @@ final class ClusterRun implements AutoCloseable {
         .orElse(1);
   }
 
-  /** Runs until the first violation; returns what must never happen and has. */
+  /**
+   * Injects up to the given number of faults, and stops at the first violation. Returns the
+   * violations, or an empty list if there were none.
+   */
   List<String> run(int faults) throws IOException, InterruptedException {
     return run(faults, List.of(Action.values()));
   }
 
-  /** The same, with these actions only. */
+  /**
+   * Injects up to the given number of faults, combining them only with the given actions. Returns
+   * the violations, or an empty list if there were none.
+   */
   List<String> run(int faults, List<Action> actions) throws IOException, InterruptedException {
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     if (Switchboard.isPossible()) {
@@ -108,7 +123,10 @@ final class ClusterRun implements AutoCloseable {
     return found;
   }
 
-  /** Every second fault hits the leader. Returns what has happened, once the fault is over. */
+  /**
+   * Injects one fault together with an action, and returns a description once the fault has ended.
+   * The fault hits the leader with a probability of one half.
+   */
   private String strike(Kind kind, Action action) throws IOException, InterruptedException {
     if (action == Action.RESTORE) {
       backUpAndMoveOn();
@@ -137,7 +155,10 @@ final class ClusterRun implements AutoCloseable {
         + outcome;
   }
 
-  /** Makes a backup, and then has the work of one member go to holders that it does not know. */
+  /**
+   * Takes a backup and then restarts a random member, so that its work gets holders and tokens that
+   * the backup does not contain.
+   */
   private void backUpAndMoveOn() throws IOException, InterruptedException {
     backedUp = Instant.now().minus(failover);
     backup = cluster.backup();
@@ -147,7 +168,7 @@ final class ClusterRun implements AutoCloseable {
     cluster.awaitShares();
   }
 
-  /** The others lose their disks, and continue from the backup. */
+  /** Discards the disks of the two other members and restarts them from the backup. */
   private void restoreBeside(int member) throws IOException, InterruptedException {
     int first = member % MemberCluster.MEMBERS + 1;
     int second = first % MemberCluster.MEMBERS + 1;
@@ -213,7 +234,8 @@ final class ClusterRun implements AutoCloseable {
               held.entrySet().stream()
                   .allMatch(
                       part -> cluster.resource().hasSuccessor(part.getKey(), part.getValue())));
-      Thread.sleep(failover.toMillis()); // in which an original that still worked would be seen
+      // An original that was still working would write during this time.
+      Thread.sleep(failover.toMillis());
     }
     return "the copy has taken its place";
   }
@@ -226,7 +248,14 @@ final class ClusterRun implements AutoCloseable {
     return "its work stood still for " + gap.toMillis() + " ms";
   }
 
-  /** A third of the faults end at some moment of the failover; the others outlast it. */
+  /**
+   * Performs the action and waits for as long as a fault should last. A third of the faults end at
+   * a random moment within the failover time, and the others last until the member's work runs
+   * elsewhere.
+   *
+   * @param listens whether the faulty member still accepts commands on its standard input
+   * @return a description of the outcome
+   */
   private String last(int member, Instant since, Action action, boolean listens)
       throws IOException, InterruptedException {
     Map<String, Holder> held = cluster.heldBy(member);
@@ -238,7 +267,7 @@ final class ClusterRun implements AutoCloseable {
       return "over after " + millis + " ms";
     }
     Duration takeover = cluster.awaitTakeover(member, held, since);
-    if (action != Action.RESTORE) { // which promises no time
+    if (action != Action.RESTORE) { // A restore has no guaranteed failover time.
       takeovers++;
       timely += takeover.compareTo(promised) <= 0 ? 1 : 0;
     }
@@ -246,10 +275,11 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Acts through another member.
+   * Performs an action during a member's fault. Requests to the swarm are sent through another
+   * member.
    *
-   * @param struck the process that has the fault, if it still takes orders; else the clock of
-   *     another member is set
+   * @param struck the faulty process if it still accepts commands, or null. If it is null, a clock
+   *     action changes another member's clock instead.
    */
   private void act(Action action, int member, @Nullable ManagerProcess struck)
       throws IOException, InterruptedException {
@@ -263,7 +293,7 @@ final class ClusterRun implements AutoCloseable {
         order(other, "demote " + name);
         Instant end = Instant.now().plus(failover);
         while (!other.ask("remove " + name).startsWith("OK") && Instant.now().isBefore(end)) {
-          Thread.sleep(20); // refused for as long as the member counts as ready
+          Thread.sleep(20); // The removal is rejected while the member still counts as ready.
         }
       }
       case CLOCK_BACK -> clock.require("clock " + CLOCK_STEP.negated());
@@ -275,7 +305,7 @@ final class ClusterRun implements AutoCloseable {
     }
   }
 
-  /** Makes the cluster whole again. */
+  /** Reverts an action, so that the cluster has three working members again. */
   private void undo(Action action, int member) throws IOException, InterruptedException {
     switch (action) {
       case NOTHING -> {}
@@ -291,7 +321,9 @@ final class ClusterRun implements AutoCloseable {
       case OTHER_FAILOVER, OTHER_SECRET -> cluster.restart(member);
       case OTHER_LIST -> {
         cluster.restart(member);
-        Thread.sleep(failover.toMillis()); // not until it is healthy: one of its list is missing
+        // Do not wait for the member to become healthy, because an address in its list never
+        // answers.
+        Thread.sleep(failover.toMillis());
         cluster.changeList(member);
         cluster.restart(member);
       }

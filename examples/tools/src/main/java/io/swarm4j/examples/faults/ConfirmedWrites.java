@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** What managers have confirmed, and what they have got wrong. Thread-safe. */
+/**
+ * Records the writes that managers have confirmed and the consistency violations found so far. This
+ * class is thread-safe.
+ */
 final class ConfirmedWrites {
   private final List<String> confirmed = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
@@ -21,7 +24,7 @@ final class ConfirmedWrites {
     confirmed.add(write);
   }
 
-  /** A write that failed may have been committed, or not. */
+  /** Counts a failed write, which may or may not have been committed. */
   synchronized void doubt() {
     unknown++;
   }
@@ -39,10 +42,10 @@ final class ConfirmedWrites {
   }
 
   /**
-   * Checks one read for linearizability: it must show the newest write that was confirmed before it
-   * began. A read that fails is no violation.
+   * Performs one read and checks it for linearizability. The read must see the newest write that
+   * was confirmed before it began. A failed read is not a violation.
    *
-   * @param has asks the manager whether it has a write
+   * @param has asks the manager whether it has the named write, and returns its answer
    */
   void read(String manager, UnaryOperator<String> has) {
     String write = newest();
@@ -59,7 +62,7 @@ final class ConfirmedWrites {
     }
   }
 
-  /** Compares what a manager has in the end with what was confirmed. */
+  /** Records a violation if a manager's final state lacks any confirmed write. */
   synchronized void check(String manager, Set<String> present) {
     Set<String> lost = new TreeSet<>(confirmed);
     lost.removeAll(present);
@@ -68,7 +71,10 @@ final class ConfirmedWrites {
     }
   }
 
-  /** Checks the history of the clients that have overwritten values. */
+  /**
+   * Records a violation for each register whose history is not linearizable, and one if no call was
+   * answered at all.
+   */
   synchronized void check(Workload workload) {
     violations.addAll(workload.violations());
     long answered =

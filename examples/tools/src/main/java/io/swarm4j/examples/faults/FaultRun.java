@@ -23,20 +23,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three managers, written to and read from all the time, while one after another is killed,
- * stopped, cut off, or has no room or a slow disk. Each read must show the newest write that was
- * confirmed before it, and after each fault all managers must have that write. The history of the
- * clients that overwrite values must be linearizable.
+ * Injects faults into three manager processes while clients continuously write and read. One
+ * manager at a time is killed, paused or disconnected, or gets a full or slow disk.
+ *
+ * <p>Each read must see the newest write that was confirmed before it, and after each fault all
+ * managers must have the newest write. The history of the clients that overwrite values must be
+ * linearizable.
+ *
+ * <p>The object owns the processes, the clients and, if it may create them, a private network and a
+ * small file system. The calling thread injects the faults. The processes run in real time, so the
+ * seed does not reproduce a run exactly.
  */
 final class FaultRun implements AutoCloseable {
   private static final int MANAGERS = 3;
   private static final Duration RECOVERY = Duration.ofSeconds(90);
   private static final int MAX_PAUSE_MILLIS = 400;
 
-  /** Long enough for every manager to answer a read after the last write. */
+  /**
+   * How long writes are suspended before the leader is isolated. This is long enough for every
+   * manager to answer a read after the last write.
+   */
   private static final long IDLE_MILLIS = 700;
 
-  /** The manager whose disk is small enough to be filled. */
+  /** The number of the manager whose disk is small enough to be filled. */
   private static final int ON_SMALL_DISK = 3;
 
   private final Path directory;
@@ -51,12 +60,12 @@ final class FaultRun implements AutoCloseable {
   private @Nullable Switchboard network;
   private boolean mounted;
 
-  /** One kind of fault, which lasts for that long. */
+  /** Injects one kind of fault into a manager for the given number of milliseconds. */
   private interface Fault {
     void strike(int manager, long millis) throws IOException, InterruptedException;
   }
 
-  /** The beginning or the end of a fault. */
+  /** An action that begins or ends a fault on a manager. */
   private interface Step {
     void on(int manager) throws IOException, InterruptedException;
   }
@@ -64,10 +73,10 @@ final class FaultRun implements AutoCloseable {
   private record Kind(String name, Fault fault) {}
 
   /**
-   * Of faults that are drawn by a seed.
+   * Creates a run whose faults are chosen by the seed.
    *
-   * @param onlyPauses whether the leading manager stands still now and then, and nothing worse
-   *     happens, so that it must lead all the time
+   * @param onlyPauses whether the only faults are short pauses of the leader, which must not cost
+   *     it the leadership
    */
   FaultRun(Path directory, long seed, boolean onlyPauses, Consumer<String> log) {
     this.directory = directory;
@@ -78,7 +87,10 @@ final class FaultRun implements AutoCloseable {
     this.log = log;
   }
 
-  /** Runs for that long, and then until all is well again; returns what was confirmed and lost. */
+  /**
+   * Injects faults for the given time or until the first violation, and then checks the final state
+   * of all managers. Returns the confirmed writes and the violations.
+   */
   ConfirmedWrites run(Duration time) throws IOException, InterruptedException {
     if (!privileged) {
       log.accept("without root and iproute2 no manager is cut off, and no disk is filled");
@@ -134,7 +146,10 @@ final class FaultRun implements AutoCloseable {
     ledger.confirm("first");
   }
 
-  /** Each kind once, in random order; but even a short run replaces a leader. */
+  /**
+   * Returns the faults of one round, with each kind once. The faults that replace the leader come
+   * first, so that even a short run includes them. The others follow in random order.
+   */
   private List<Kind> round() {
     List<Kind> kinds = new ArrayList<>();
     if (onlyPauses) {
@@ -221,7 +236,7 @@ final class FaultRun implements AutoCloseable {
     managers.get(manager - 1).signal("CONT");
   }
 
-  /** The number of the manager that leads, once the swarm's state names exactly one. */
+  /** Returns the number of the leader, waiting until the swarm's state names exactly one. */
   private int leader() throws InterruptedException {
     long end = System.nanoTime() + RECOVERY.toNanos();
     String answer = ask(1, "leader");
@@ -245,8 +260,9 @@ final class FaultRun implements AutoCloseable {
   }
 
   /**
-   * Isolates an idle leader until the others have confirmed a write, and then for that long. This
-   * is when a stale read is most likely: the leader has no sign that its state is old.
+   * Isolates an idle leader until the other managers have confirmed a write, and then for {@code
+   * millis} more. A stale read is most likely in this situation, because the old leader has no sign
+   * that its state is outdated.
    */
   private void replaceLeader(Step isolate, Step restore, long millis)
       throws IOException, InterruptedException {
@@ -278,7 +294,10 @@ final class FaultRun implements AutoCloseable {
     cables.plugIn(manager);
   }
 
-  /** A manager that could not write has to be started again. */
+  /**
+   * Fills the small disk for the given time. Afterwards the manager is restarted, because a manager
+   * that failed to write does not recover without a restart.
+   */
   private void fill(long millis) throws IOException, InterruptedException {
     Path ballast = directory.resolve("m" + ON_SMALL_DISK).resolve("ballast");
     byte[] piece = new byte[64 << 10];
@@ -293,7 +312,10 @@ final class FaultRun implements AutoCloseable {
     managers.get(ON_SMALL_DISK - 1).restart();
   }
 
-  /** Another program that writes and syncs without pause makes each sync of the managers wait. */
+  /**
+   * Slows down a manager's disk by writing and syncing a large file continuously, which delays each
+   * sync of the managers.
+   */
   private void slowDown(int manager, long millis) throws IOException {
     Path busy = directory.resolve("m" + manager).resolve("busy");
     long end = System.nanoTime() + Duration.ofMillis(millis).toNanos();

@@ -7,7 +7,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code examples/run faults}: real managers under real faults. */
+/**
+ * The {@code faults} command. It injects real faults into three manager processes and checks that
+ * they stay consistent.
+ */
 @Command(
     name = "faults",
     mixinStandardHelpOptions = true,

@@ -12,8 +12,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A resource that checks fencing tokens: it records who has written to each part, with which token
- * and when, and which scheduled runs were made. All members share the machine's clock. Thread-safe.
+ * Plays the role of an external resource that checks fencing tokens. For each part of the work,
+ * that is, the singleton or a shard, it records which member wrote, with which token and when. It
+ * also records the scheduled runs. The times are comparable because all members run on the same
+ * machine. This class is thread-safe.
  */
 final class FencedResource {
   private final Map<String, NavigableMap<Long, Holder>> parts = new TreeMap<>();
@@ -24,19 +26,25 @@ final class FencedResource {
   private final Map<Instant, Instant> lostChanges = new TreeMap<>();
   private final Duration period;
 
-  /** Expects a scheduled run in each {@code period}. */
+  /** Creates a resource that expects one scheduled run per {@code period}. */
   FencedResource(Duration period) {
     this.period = period;
   }
 
-  /** The writes with one token. */
+  /**
+   * A member's tenure of one part under one fencing token, with the times of its first and last
+   * write.
+   */
   record Holder(String member, long token, Instant first, Instant last) {}
 
   private record Attempt(int run, long token) {}
 
   private record Pause(String member, Instant from, Instant to) {}
 
-  /** Takes a line of a {@link MemberProgram}. */
+  /**
+   * Records a write, pause or scheduled run from one line of a {@link MemberProgram}'s output.
+   * Other lines are ignored.
+   */
   synchronized void handle(String member, String line) {
     String[] words = line.split(" ");
     if (words.length == 4 && words[0].equals("write")) {
@@ -60,12 +68,18 @@ final class FencedResource {
     }
   }
 
-  /** A member stood still, so its tasks could not notice that their lease had expired. */
+  /**
+   * Records that a member was paused, so that its tasks could not notice that their leases had
+   * expired.
+   */
   synchronized void paused(String member, Instant from, Instant to) {
     pauses.add(new Pause(member, from, to));
   }
 
-  /** A restore has given up the changes between two times, so the runs of that time may repeat. */
+  /**
+   * Records that a restore discarded the changes between two times. Scheduled runs that were due in
+   * this period may be repeated.
+   */
   synchronized void restored(Instant backup, Instant now) {
     lostChanges.put(backup, now);
   }
@@ -75,19 +89,25 @@ final class FencedResource {
         .anyMatch(lost -> !due.isBefore(lost.getKey()) && due.isBefore(lost.getValue()));
   }
 
-  /** The holder of the highest token of each part. */
+  /** Returns the holder with the highest token for each part. */
   synchronized Map<String, Holder> holders() {
     Map<String, Holder> newest = new TreeMap<>();
     parts.forEach((part, holders) -> newest.put(part, holders.lastEntry().getValue()));
     return newest;
   }
 
-  /** Whether the singleton and every shard have a holder that fits. */
+  /**
+   * Returns whether the singleton and every shard have a current holder that satisfies the
+   * predicate.
+   */
   boolean allHeld(Predicate<Holder> fits) {
     return holders().values().stream().filter(fits).count() == MemberProgram.SHARDS + 1;
   }
 
-  /** When the first successor of a holder on another member began; empty unless there is one. */
+  /**
+   * Returns when a later holder of the part first wrote on a different member than {@code from}, or
+   * an empty result if none has.
+   */
   synchronized Optional<Instant> takenOver(String part, Holder from) {
     return holdersOf(part).tailMap(from.token(), false).values().stream()
         .filter(next -> !next.member().equals(from.member()))
@@ -95,12 +115,14 @@ final class FencedResource {
         .findFirst();
   }
 
-  /** Whether a part has had a holder with a higher token, on any member. */
+  /**
+   * Returns whether a part has had a holder with a higher token than {@code from}, on any member.
+   */
   synchronized boolean hasSuccessor(String part, Holder from) {
     return holdersOf(part).higherKey(from.token()) != null;
   }
 
-  /** The time between the last write of a holder and the first of the next. */
+  /** Returns the time between the last write of a holder and the first write of its successor. */
   synchronized Duration gapAfter(String part, Holder from) {
     NavigableMap<Long, Holder> holders = holdersOf(part);
     return Duration.between(
@@ -112,12 +134,15 @@ final class FencedResource {
     return Objects.requireNonNull(parts.get(part), part);
   }
 
-  /** Whether the run that was due at that time, or a later one, was made. */
+  /** Returns whether a scheduled run that was due at or after the given time has happened. */
   synchronized boolean hasRunSince(Instant due) {
     return runs.ceilingKey(due) != null;
   }
 
-  /** What must never happen; empty if nothing has. */
+  /**
+   * Returns a description of each shared token, each overlap of holders, and each lost or
+   * duplicated scheduled run.
+   */
   synchronized List<String> violations() {
     List<String> found = new ArrayList<>(sharedTokens);
     overlaps(false, found);
@@ -137,11 +162,16 @@ final class FencedResource {
     return found;
   }
 
-  /** Collects the holders that wrote after a successor, either after a pause or without one. */
+  /**
+   * Adds a description of each holder that still wrote after a successor had begun.
+   *
+   * @param afterPause true to collect only the overlaps that a pause explains, or false to collect
+   *     only the others
+   */
   private void overlaps(boolean afterPause, List<String> found) {
     parts.forEach(
         (part, holders) -> {
-          Holder next = null; // of those with a higher token, the one that began first
+          Holder next = null; // This is the earliest starter among the holders with a higher token.
           for (Holder holder : holders.descendingMap().values()) {
             if (next != null
                 && holder.last().isAfter(next.first())
@@ -154,7 +184,9 @@ final class FencedResource {
   }
 
   /**
-   * Whether a holder was paused shortly before its successor began, and ended soon after it woke.
+   * Returns whether a pause explains why a holder overlapped with its successor. The pause must
+   * have begun before the successor's first write, and the holder must have stopped within a second
+   * of resuming.
    */
   private boolean wasPaused(Holder holder, Holder next) {
     return pauses.stream()

@@ -20,14 +20,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A manager in a process of its own, which runs, or was killed and can be started again. */
+/** Runs a manager as a child process, sends it commands, and can kill and restart it. */
 final class ManagerProcess implements AutoCloseable {
   private final List<String> command;
   private final Path errors;
   private final Consumer<String> output;
   private volatile @Nullable Connection connection;
 
-  /** One life of the process. Commands are numbered, and answered in any order. */
+  /**
+   * The connection to one run of the child process. Commands are numbered, because their answers
+   * can arrive in any order.
+   */
   private static final class Connection {
     private static final String ENDED = "ERR the process has ended";
     private static final Pattern ANSWER = Pattern.compile("#(\\d+) (.*)");
@@ -56,7 +59,7 @@ final class ManagerProcess implements AutoCloseable {
     void readAnswers(Consumer<String> others) {
       try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
         for (String line = out.readLine(); line != null; line = out.readLine()) {
-          Matcher answer = ANSWER.matcher(line); // log lines may stand between
+          Matcher answer = ANSWER.matcher(line); // Log lines can appear between the answers.
           var asked = answer.matches() ? waiting.get(Long.valueOf(answer.group(1))) : null;
           if (asked != null) {
             asked.complete(answer.group(2));
@@ -65,7 +68,7 @@ final class ManagerProcess implements AutoCloseable {
           }
         }
       } catch (IOException killed) {
-        // the same as the end of its output
+        // Treat this like the end of the process's output.
       }
       ended = true;
       waiting.values().forEach(asked -> asked.complete(ENDED));
@@ -73,9 +76,9 @@ final class ManagerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a {@link ManagerProgram} and waits until it obeys.
+   * Starts a {@link ManagerProgram} and waits until it accepts commands.
    *
-   * @param prefix a command that the process is started by; empty for none
+   * @param prefix a command that wraps the Java command, such as {@code nsenter}, or an empty list
    */
   ManagerProcess(Path directory, String name, String listen, List<String> prefix)
       throws IOException {
@@ -84,9 +87,10 @@ final class ManagerProcess implements AutoCloseable {
   }
 
   /**
-   * Describes a program that {@link #restart} starts.
+   * Prepares a process with the given main class. The process is not started until {@link #restart}
+   * is called.
    *
-   * @param output gets the lines that are no answers, on a thread of its own
+   * @param output receives, on a separate thread, the output lines that are not answers to commands
    */
   ManagerProcess(
       Class<?> main,
@@ -125,12 +129,16 @@ final class ManagerProcess implements AutoCloseable {
     return fresh;
   }
 
-  /** What it answers, whatever that is. */
+  /** Sends a command and returns the raw answer, which begins with {@code OK} or {@code ERR}. */
   String ask(String line) {
     return connection().ask(line);
   }
 
-  /** What it answers; fails if it refuses. */
+  /**
+   * Sends a command and returns the text after {@code OK}.
+   *
+   * @throws IllegalStateException if the process answers with an error
+   */
   String require(String line) {
     String answer = ask(line);
     if (!answer.startsWith("OK")) {
@@ -139,29 +147,33 @@ final class ManagerProcess implements AutoCloseable {
     return answer.substring(2).strip();
   }
 
-  /** As {@code kill -9}. */
+  /** Kills the process, like {@code kill -9}, and waits for it to exit. */
   void kill() {
     Connection present = connection;
     if (present != null) {
-      present.process.toHandle().destroyForcibly(); // what it has written can still be read
+      // Killing through the handle leaves the process's output readable.
+      present.process.toHandle().destroyForcibly();
       present.process.onExit().join();
     }
   }
 
-  /** As {@code kill -TERM}; returns whether it has ended within the limit. */
+  /** Sends SIGTERM to the process, and returns whether it exited within the limit. */
   boolean terminate(Duration limit) throws InterruptedException {
     Process process = connection().process;
     process.toHandle().destroy();
     return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Starts it with further arguments, and waits until it obeys. */
+  /**
+   * Kills the process if it is running, starts it with the additional arguments, and waits until it
+   * accepts commands.
+   */
   void restart(String... more) throws IOException {
     kill();
     connection = start(more);
   }
 
-  /** The processor time that this life has used. */
+  /** Returns the CPU time that the process has used since it last started. */
   Duration processorTime() {
     return connection().process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
@@ -170,7 +182,7 @@ final class ManagerProcess implements AutoCloseable {
     return Objects.requireNonNull(connection, "it was never started");
   }
 
-  /** Sends a signal by name, as {@code STOP}. */
+  /** Sends the named signal, such as {@code STOP}, to the process. */
   void signal(String name) throws IOException, InterruptedException {
     Commands.run("kill", "-" + name, String.valueOf(connection().process.pid()));
   }

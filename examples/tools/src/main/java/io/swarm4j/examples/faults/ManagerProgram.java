@@ -18,9 +18,9 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
- * A manager in a process of its own: obeys one numbered command a line on its standard input,
- * several at a time, and answers each with its number and {@code OK} or {@code ERR}. Ends with its
- * input.
+ * The main class of a manager process in a fault test. It reads one numbered command per line from
+ * standard input and executes the commands concurrently. Each answer has the command's number
+ * followed by {@code OK} or {@code ERR}. The process exits when its input ends.
  */
 final class ManagerProgram {
   private final SwarmNode node;
@@ -29,7 +29,9 @@ final class ManagerProgram {
     this.node = node;
   }
 
-  /** Takes a directory, a host name and an address to listen on. */
+  /**
+   * Starts the manager. The arguments are the data directory, the host name and the listen address.
+   */
   public static void main(String[] args) throws IOException {
     try (SwarmNode node =
             SwarmNode.builder(Path.of(args[0])).hostname(args[1]).listen(args[2]).start();

@@ -21,13 +21,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes of an application that embeds its cluster, and the resource that their workers
- * write to. Members have the numbers 1 to 3.
+ * Runs three processes of an application that embeds a cluster, and observes their work through a
+ * {@link FencedResource}. The members are numbered 1 to 3. A "part" of their work is the singleton
+ * or one shard.
+ *
+ * <p>The object owns the processes and the settings for their next start, and must be controlled
+ * from one thread. It judges takeovers by the members' actual writes instead of the swarm's state,
+ * so it relies on all members sharing this machine's clock.
  */
 public final class MemberCluster implements AutoCloseable {
   public static final int MEMBERS = 3;
 
-  /** What takes longer than this, even on a busy machine, does not happen any more. */
+  /**
+   * The timeout for all waits. Anything that takes longer is considered stuck, even on a busy
+   * machine.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final int POLL_INTERVAL_MILLIS = 20;
@@ -46,10 +54,10 @@ public final class MemberCluster implements AutoCloseable {
   private final FencedResource resource;
 
   /**
-   * Starts nothing yet.
+   * Creates a cluster without starting it.
    *
-   * @param period seconds between two scheduled runs, a divisor of 60; 0 for idle workers and no
-   *     schedule
+   * @param period the seconds between two scheduled runs, which must divide 60, or 0 for idle
+   *     workers and no schedule
    */
   public MemberCluster(Path directory, Duration failover, int period) {
     this.directory = directory;
@@ -58,14 +66,17 @@ public final class MemberCluster implements AutoCloseable {
     this.resource = new FencedResource(Duration.ofSeconds(period));
   }
 
-  /** Starts all members on the loopback address, and waits until they share the work. */
+  /**
+   * Starts all members on the loopback address, and waits until the work is distributed among them.
+   */
   public void start() throws IOException, InterruptedException {
     start(null);
   }
 
   void start(@Nullable Switchboard network) throws IOException, InterruptedException {
     int port = network == null ? freePorts() : 0;
-    for (int number = 1; number <= MEMBERS + 1; number++) { // the last never starts
+    // The fourth address is only for longer member lists. Nothing runs there.
+    for (int number = 1; number <= MEMBERS + 1; number++) {
       String address =
           network == null
               ? "127.0.0.1:" + (port + 2 * (number - 1))
@@ -94,9 +105,10 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Cuts a member off for good, and starts a copy of its disk at its address.
+   * Disconnects a member permanently, and starts a new process at its address from a copy of its
+   * disk.
    *
-   * @return the original, which still runs
+   * @return the original process, which is still running
    */
   ManagerProcess replaceByCopy(int number, Switchboard network)
       throws IOException, InterruptedException {
@@ -104,7 +116,7 @@ public final class MemberCluster implements AutoCloseable {
     Path disk = folder(number);
     copies[number - 1]++;
     try {
-      original.signal("STOP"); // a snapshot of the disk is of one moment
+      original.signal("STOP"); // Pause the process, so that the copy of its disk is consistent.
       Instant from = Instant.now();
       network.pull(number);
       Commands.run("cp", "-a", disk.toString(), folder(number).toString());
@@ -120,28 +132,41 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * From its next start on, a member asks for a failover time that is a second longer, or no more.
+   * Toggles whether a member is configured with a failover time that is one second longer. The
+   * change takes effect at its next start.
    */
   void changeFailover(int number) {
     extraFailover[number - 1] = Duration.ofSeconds(1).minus(extraFailover[number - 1]);
   }
 
-  /** From its next start on, a member has a new secret and accepts the first, or has that again. */
+  /**
+   * Toggles whether a member is configured with a new secret while still accepting the original
+   * one. The change takes effect at its next start.
+   */
   void changeSecret(int number) {
     newSecret[number - 1] ^= true;
   }
 
-  /** From its next start on, a member's list has a fourth address, or no more. */
+  /**
+   * Toggles whether a member's list contains a fourth address. The change takes effect at its next
+   * start.
+   */
   void changeList(int number) {
     longerList[number - 1] ^= true;
   }
 
-  /** The failover time that the cluster has by the settings of its members. */
+  /**
+   * Returns the longest failover time that any member is configured with, which is the one that the
+   * cluster uses.
+   */
   Duration longestFailover() {
     return failover.plus(Collections.max(List.of(extraFailover)));
   }
 
-  /** The first of two ports for each member, below those that the system gives out by itself. */
+  /**
+   * Returns the first of a block of free ports, with two for each member. The block lies below the
+   * ephemeral port range.
+   */
   private static int freePorts() {
     while (true) {
       int first = ThreadLocalRandom.current().nextInt(10_000, 20_000);
@@ -176,12 +201,15 @@ public final class MemberCluster implements AutoCloseable {
     return resource;
   }
 
-  /** Starts a member that has ended. */
+  /** Starts a member with its current settings, killing it first if it is still running. */
   public void restart(int number) throws IOException {
     restart(number, List.of());
   }
 
-  /** The same, with more arguments for the {@link MemberProgram}. */
+  /**
+   * Starts a member with its current settings and additional arguments for {@link MemberProgram},
+   * killing it first if it is still running.
+   */
   void restart(int number, List<String> more) throws IOException {
     Files.createDirectories(folder(number));
     Stream<String> settings =
@@ -194,7 +222,7 @@ public final class MemberCluster implements AutoCloseable {
     process(number).restart(Stream.concat(settings, more.stream()).toArray(String[]::new));
   }
 
-  /** Makes a backup; returns its file and its key. */
+  /** Takes a backup on the leader, and returns the path of its file and its key. */
   List<String> backup() throws IOException, InterruptedException {
     Path file = Files.createTempDirectory(directory, "backup").resolve("state");
     String answer = process(leader()).ask("backup " + file);
@@ -204,13 +232,16 @@ public final class MemberCluster implements AutoCloseable {
     return List.of(file.toString(), answer.substring("OK ".length()));
   }
 
-  /** From its next start on, a member has the version after that of the oldest one. */
+  /**
+   * Raises a member's application version to at least one above the oldest member's. The change
+   * takes effect at its next start.
+   */
   void upgrade(int number) {
     versions[number - 1] =
         Math.max(versions[number - 1], IntStream.of(versions).min().orElseThrow() + 1);
   }
 
-  /** The member that leads. */
+  /** Waits until there is a leader and returns its member number. */
   public int leader() throws InterruptedException {
     String[] answer = {""};
     await(
@@ -222,21 +253,26 @@ public final class MemberCluster implements AutoCloseable {
     return Integer.parseInt(answer[0].substring("OK m".length()));
   }
 
-  /** The parts that a member holds now. */
+  /** Returns the parts that a member currently holds, by name. */
   Map<String, Holder> heldBy(int number) {
     Map<String, Holder> held = resource.holders();
     held.values().removeIf(holder -> !holder.member().equals(name(number)));
     return held;
   }
 
-  /** Kills a member; returns how long it took until all its work ran elsewhere. */
+  /**
+   * Kills a member, and returns how long it took until all its work was running on other members.
+   */
   public Duration kill(int number) throws InterruptedException {
     Instant killed = Instant.now();
     process(number).kill();
     return awaitTakeover(number, heldBy(number), killed);
   }
 
-  /** Sends a member SIGTERM; returns the longest time for which a part of its work stood still. */
+  /**
+   * Sends SIGTERM to a member, and returns the longest time for which any part of its work was
+   * interrupted.
+   */
   public Duration terminate(int number) throws InterruptedException {
     Map<String, Holder> held = heldBy(number);
     Instant asked = Instant.now();
@@ -251,7 +287,13 @@ public final class MemberCluster implements AutoCloseable {
         .orElse(Duration.ZERO);
   }
 
-  /** Waits until the others hold all parts; returns how long after the loss they had the last. */
+  /**
+   * Waits until other members hold all parts, and returns the time from the loss of the member
+   * until its last part was taken over.
+   *
+   * @param held the parts that the member held
+   * @param lost when the member was lost
+   */
   Duration awaitTakeover(int number, Map<String, Holder> held, Instant lost)
       throws InterruptedException {
     await(
@@ -266,7 +308,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until all members are healthy, every part is worked on, and each member has its share.
+   * Waits until all members are healthy, every part has an active holder, and the parts are evenly
+   * distributed.
    */
   public void awaitShares() throws InterruptedException {
     for (int number = 1; number <= MEMBERS; number++) {
@@ -298,12 +341,12 @@ public final class MemberCluster implements AutoCloseable {
     }
   }
 
-  /** The processor time that a member has used since its last start. */
+  /** Returns the CPU time that a member has used since its last start. */
   public Duration processorTime(int number) {
     return process(number).processorTime();
   }
 
-  /** Holders that overlapped, and scheduled runs that were lost or doubled. */
+  /** Returns a description of each overlap of holders and each lost or duplicated scheduled run. */
   public List<String> violations() {
     return resource.violations();
   }

@@ -20,23 +20,37 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * One copy of an application that embeds its cluster: a singleton, shards and a schedule, which
- * write to the {@link FencedResource} that reads this program's output. Answers questions as {@link
- * ManagerProgram} does, and closes at SIGTERM or at the end of its input.
+ * The main class of one member of an application cluster in a fault test. It declares a singleton,
+ * shards and a scheduled job, which report their work on standard output to a {@link
+ * FencedResource}. It answers numbered commands in the same format as {@link ManagerProgram}, and
+ * shuts down on SIGTERM or when its input ends.
  */
 final class MemberProgram {
   static final int SHARDS = 16;
   private static final int WRITES_PER_PERIOD = 20;
 
-  /** What the shortest failover time leaves a task to end in. */
+  /**
+   * The shortest pause of the process that matters. It is the time that the minimum failover time
+   * leaves a task to stop.
+   */
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
 
   private MemberProgram() {}
 
   /**
-   * Takes a directory, a host name, an address to listen on, the members, the failover time, the
-   * application's version, the seconds between two scheduled runs (0 for idle workers), and the
-   * secret, followed by those that are accepted. A backup and its key may follow, to be restored.
+   * Starts the member. The arguments are, in order:
+   *
+   * <ol>
+   *   <li>the data directory
+   *   <li>the host name
+   *   <li>the listen address
+   *   <li>the comma-separated member addresses
+   *   <li>the failover time
+   *   <li>the application version
+   *   <li>the seconds between two scheduled runs, or 0 for idle workers
+   *   <li>the secret, followed by other accepted secrets, separated by commas
+   *   <li>optionally, a backup file to restore and its key
+   * </ol>
    */
   public static void main(String[] args) throws IOException {
     SteppingTime time = new SteppingTime();
@@ -74,7 +88,8 @@ final class MemberProgram {
             .version(version)
             .singleton("billing", lease -> work("billing", lease, pause))
             .sharded("consume", SHARDS, shard -> work("shard" + shard.index(), shard, pause))
-            .customize("consume", spec -> spec.withEnv("RELEASE", version)); // replaces the tasks
+            // Changing the environment makes an upgrade replace the tasks.
+            .customize("consume", spec -> spec.withEnv("RELEASE", version));
     if (pause > 0) {
       workers.scheduled("report", "*/" + period + " * * * * *", MemberProgram::report);
     }
@@ -92,7 +107,7 @@ final class MemberProgram {
         Thread.sleep(pause);
       }
     } finally {
-      write(part, lease); // a holder may work until its code returns
+      write(part, lease); // Write once more, because a holder may work until its code returns.
     }
   }
 
@@ -100,7 +115,10 @@ final class MemberProgram {
     System.out.println("write " + part + " " + lease.token() + " " + Instant.now());
   }
 
-  /** Tells when this process has stood still, be it by a signal or on an overloaded machine. */
+  /**
+   * Prints a line whenever this process was paused, whether by a signal or by an overloaded
+   * machine.
+   */
   private static void reportPauses() {
     Instant before = Instant.now();
     while (true) {

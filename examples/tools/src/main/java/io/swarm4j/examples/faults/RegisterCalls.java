@@ -6,9 +6,12 @@ import io.swarm4j.sim.internal.RegisterClient;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-/** The calls on registers and their results, as lines between a run and its managers. */
+/**
+ * Encodes register calls and their results as text lines, which a {@link FaultRun} exchanges with
+ * its manager processes.
+ */
 final class RegisterCalls {
-  /** Begins the answer to a call that has got an error which it must never get. */
+  /** The prefix of the answer to a call that failed with an error it must never produce. */
   static final String UNEXPECTED = "OK unexpected";
 
   private RegisterCalls() {}
@@ -26,7 +29,10 @@ final class RegisterCalls {
         + text(call.seen());
   }
 
-  /** Carries a command out; in the manager's process. */
+  /**
+   * Parses a command, performs its call, and returns the encoded result. This method runs in the
+   * manager's process.
+   */
   static String perform(RegisterClient manager, List<String> words) {
     Operation call =
         new Operation(
@@ -42,7 +48,10 @@ final class RegisterCalls {
     }
   }
 
-  /** What a manager's answer says; a process that has ended says nothing. */
+  /**
+   * Parses a manager's answer. Any error, including the exit of the process, yields an unknown
+   * outcome.
+   */
   static Result result(String answer) {
     return answer.startsWith("OK") && !answer.startsWith(UNEXPECTED)
         ? parse(List.of(answer.split(" ")).subList(1, 4))

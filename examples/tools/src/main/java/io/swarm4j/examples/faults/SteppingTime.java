@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 
-/** The machine's time with a wall clock that can be set, as an administrator or NTP does. */
+/**
+ * Real time with a wall clock that can be shifted, as an administrator or NTP would do. The
+ * monotonic clock is not affected.
+ */
 final class SteppingTime implements Time {
   private final Time real = new RealTime();
   private volatile Duration offset = Duration.ZERO;

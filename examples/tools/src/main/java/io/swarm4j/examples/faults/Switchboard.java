@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A network of this run alone: each manager has a namespace of its own, and a cable to one switch
- * that can be pulled. Needs Linux, root and iproute2.
+ * A private network for one fault test. Each manager has its own network namespace, connected to a
+ * common bridge by a link that can be taken down. This needs Linux, root and iproute2.
  */
 final class Switchboard implements AutoCloseable {
   private final String name = "s4jf" + ProcessHandle.current().pid();
@@ -36,8 +36,9 @@ final class Switchboard implements AutoCloseable {
   }
 
   /**
-   * Adds a manager's place, or another with the same address; returns what its command has to begin
-   * with.
+   * Creates a network namespace with a manager's address, and returns the command prefix that runs
+   * a process in it. Calling this again for the same manager creates another namespace with the
+   * same address.
    */
   List<String> add(int number) throws IOException, InterruptedException {
     String place = name + "-" + namespaces.size();
@@ -56,7 +57,7 @@ final class Switchboard implements AutoCloseable {
     return "10.79.0." + number;
   }
 
-  /** Cuts a manager off from all others. */
+  /** Disconnects a manager from all others by taking its link down. */
   void pull(int number) throws IOException, InterruptedException {
     ip("-n", name, "link", "set", cable(number), "down");
   }

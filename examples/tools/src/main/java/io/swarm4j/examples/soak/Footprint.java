@@ -13,19 +13,20 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * What a swarm takes up in this JVM.
+ * A measurement of the resources that this JVM and its swarm use.
  *
- * @param heap bytes that are reachable
- * @param descriptors open files and sockets; 0 where the system does not tell
- * @param disk bytes in its data directory
+ * @param heap the bytes of heap in use after garbage collection
+ * @param descriptors the number of open files and sockets, or 0 if the operating system does not
+ *     report it
+ * @param disk the bytes in the swarm's data directory
  */
 record Footprint(long heap, int threads, long descriptors, long disk) {
   private static final int COLLECTIONS = 3;
   private static final long MEGABYTE = 1 << 20;
 
   /**
-   * How much more than before is no growth. A new swarm fills the history that it keeps for
-   * watchers, up to 64 MB, and writes its log until the next snapshot.
+   * The increase in each resource that does not count as growth. A new swarm fills its change
+   * history for watchers with up to 64 MB, and its log grows until the next snapshot.
    */
   private static final Footprint PLAY = new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE);
 
@@ -46,7 +47,7 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(Files::isRegularFile).mapToLong(Footprint::sizeOfFile).sum();
     } catch (UncheckedIOException | IOException changing) {
-      return size(directory); // a file went away while the folder was read
+      return size(directory); // A file was deleted during the scan, so retry.
     }
   }
 
@@ -60,7 +61,10 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
     }
   }
 
-  /** Names of what has grown since {@code before}. */
+  /**
+   * Returns the names of the resources that have grown by more than their tolerance since {@code
+   * before}.
+   */
   List<String> grownSince(Footprint before) {
     List<String> grown = new ArrayList<>();
     if (heap > before.heap + PLAY.heap) {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that call a service until closed, and count how that ends. Thread-safe. */
+/**
+ * Runs HTTP clients that call a service until this object is closed, and counts the outcomes. This
+ * class is thread-safe.
+ */
 final class Requests implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final long PAUSE_MILLIS = 10;
@@ -24,7 +27,7 @@ final class Requests implements AutoCloseable {
   private long lastLoss = System.nanoTime() - TIMEOUT.toNanos();
   private volatile boolean over;
 
-  /** Begins to call {@code server}. */
+  /** Starts the clients, which send requests to {@code server}. */
   void start(InetSocketAddress server) {
     for (int i = 0; i < CLIENTS; i++) {
       Thread client = new Thread(() -> call(server), "soak-client-" + i);
@@ -59,7 +62,10 @@ final class Requests implements AutoCloseable {
     }
   }
 
-  /** A node is lost now: requests that it is answering, or takes in its last moment, may fail. */
+  /**
+   * Records that a node is being lost. A request that fails is not counted as a failure if it began
+   * before now or begins within the next half second.
+   */
   synchronized void losesNode() {
     lastLoss = System.nanoTime() + LAST_MOMENT.toNanos();
   }

@@ -7,7 +7,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code examples/run soak}: a swarm that is worked on under load. */
+/**
+ * The {@code soak} command. It keeps operating on a swarm under load, and checks for failed
+ * requests, lost writes and resource leaks.
+ */
 @Command(
     name = "soak",
     mixinStandardHelpOptions = true,

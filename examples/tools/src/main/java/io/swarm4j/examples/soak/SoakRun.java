@@ -34,9 +34,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A swarm in this JVM that an operator works on: updates, drains and pauses, rotations of a secret,
- * nodes that are lost and come back, stacks that come and go. Clients call a service and write all
- * the time.
+ * Runs a soak test on a swarm in this JVM. It plays an operator who updates a service, drains,
+ * pauses, halts and restarts nodes, rotates a secret, and deploys and removes stacks. Meanwhile
+ * clients continuously call the service and write to the swarm's state.
  */
 final class SoakRun implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -48,7 +48,10 @@ final class SoakRun implements AutoCloseable {
 
   private static final String WEB = "web";
 
-  /** The node that clients call, and which is not lost: no other program has its address. */
+  /**
+   * The node that clients connect to. It is never halted, because no other node would take over its
+   * address.
+   */
   private static final String ENTRY = "m1";
 
   private static final String SECRET = "key";
@@ -67,7 +70,7 @@ final class SoakRun implements AutoCloseable {
   private final Writes writes;
   private final Requests requests = new Requests();
 
-  /** What an operator does; returns how. */
+  /** One operation of the simulated operator, which returns a description of what it did. */
   private interface Work {
     String run() throws IOException, InterruptedException;
   }
@@ -88,7 +91,10 @@ final class SoakRun implements AutoCloseable {
     writes = new Writes(swarm);
   }
 
-  /** Works for that long, and does everything once at the least; returns whether all was well. */
+  /**
+   * Performs rounds of all operations for the given time, but at least one round. Returns true if
+   * no request failed, no write was lost, and resource use did not grow.
+   */
   boolean run(Duration time) throws IOException, InterruptedException {
     deploy();
     long begin = System.nanoTime();
@@ -181,8 +187,8 @@ final class SoakRun implements AutoCloseable {
   }
 
   /**
-   * Does what an operator does whose request fails while leadership changes: the same once more.
-   * All requests here may be repeated.
+   * Performs a request, and retries it while the swarm is unavailable, as an operator would during
+   * a leader change. All requests in this class are safe to repeat.
    */
   private <T> T insist(Supplier<T> request) throws InterruptedException {
     long begin = System.nanoTime();

@@ -7,8 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A client that counts up in the swarm's state, and reads each number once it is confirmed. What a
- * service without tasks keeps for it does not grow.
+ * A client that repeatedly increments a counter in the swarm's state, and reads it back after each
+ * confirmed write. The counter is a label of a service without tasks, so the stored state does not
+ * grow.
  */
 final class Writes implements AutoCloseable {
   private static final long PAUSE_MILLIS = 20;
@@ -59,12 +60,12 @@ final class Writes implements AutoCloseable {
     written++;
   }
 
-  /** A write that failed may have been committed, or not. */
+  /** Counts a failed write, which may or may not have been committed. */
   private synchronized void doubt() {
     unknown++;
   }
 
-  /** Whether what was confirmed last is there still. */
+  /** Reads the counter, and counts a lost write if it is lower than the last confirmed value. */
   synchronized void check() {
     String text = swarm.services().get(SERVICE).spec().labels().get(LABEL);
     if (text == null || Integer.parseInt(text) < confirmed) {
