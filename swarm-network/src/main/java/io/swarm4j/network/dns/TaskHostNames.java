@@ -37,8 +37,9 @@ final class TaskHostNames {
   private TaskHostNames() {}
 
   /**
-   * Returns the host name of a task and, if it differs, the adapted form that the task's container
-   * gets. Returns an empty list if the name cannot be computed.
+   * Returns the host name of a task and, if it differs, the form that the task's container gets,
+   * which may be shortened or have hyphens instead of dots. Returns an empty list if the name
+   * cannot be computed.
    */
   static List<String> of(State state, Service service, Task task) {
     ServiceSpec spec = service.specAt(task.specVersion());

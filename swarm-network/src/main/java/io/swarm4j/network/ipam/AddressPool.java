@@ -123,8 +123,8 @@ public final class AddressPool {
   }
 
   /**
-   * Returns how many of the {@linkplain #total automatically allocatable addresses} currently have
-   * a holder.
+   * Returns how many of the {@linkplain #total() automatically allocatable addresses} currently
+   * have a holder.
    */
   public long held() {
     return held;

@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param stickiness how long after a client's last connection its next connection goes to the same
  *     backend, provided that the backend is still configured; zero to disable
  * @param maxConnections the maximum number of concurrent connections, beyond which new connections
- *     are reset; 0 for no limit
+ *     are reset; 0 for no limit. For UDP, the flow of the client that has been silent the longest
+ *     is closed instead, and 0 means 16,384 flows per address
  * @param maxPerBackend the maximum number of concurrent connections per backend, counted across all
  *     frontends; 0 for no limit
  * @param idleTimeout the time without traffic in either direction after which a connection is reset
