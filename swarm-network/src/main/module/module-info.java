@@ -1,5 +1,5 @@
 /**
- * The networking of Swarm4J: address and port allocation, service discovery, load balancing and the data planes.
+ * Address and port allocation, service discovery, load balancing and the data planes.
  */
 module io.swarm4j.network {
   requires transitive io.swarm4j.core;
