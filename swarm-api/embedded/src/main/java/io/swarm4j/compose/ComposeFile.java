@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads compose files of version 3 into a {@link Stack} that can be deployed to a swarm.
@@ -33,6 +35,8 @@ import java.util.function.BiFunction;
  */
 public final class ComposeFile {
   private static final String DOT_ENV = ".env";
+  private static final Pattern DEFAULT_NAME =
+      Pattern.compile("(?:.*[/\\\\])?((?:docker-)?compose)\\.ya?ml");
 
   private ComposeFile() {}
 
@@ -131,23 +135,50 @@ public final class ComposeFile {
         dotEnv && !options.selfContained() ? dotEnv(files, options, warnings) : Map.of();
     Reading reading = new Reading(options, files, variables, List.copyOf(texts.keySet()));
     warnings.forEach(reading::warn);
-    Yaml root = null;
-    for (Map.Entry<String, String> text : texts.entrySet()) {
-      Yaml next = YamlReader.read(text.getKey(), text.getValue(), reading::fault);
-      if (root instanceof Yaml.Mapping && next instanceof Yaml.Mapping) {
-        root = new YamlMerge(reading::quietly).merge(root, next);
-      } else if (root == null || root instanceof Yaml.Mapping) {
-        // A file that is not a mapping becomes the root, so that the reader reports it as invalid.
-        root = next;
-      }
-    }
-    Yaml whole = Objects.requireNonNull(root);
+    List<Yaml> documents = new ArrayList<>();
+    texts.forEach((name, text) -> documents.add(YamlReader.read(name, text, reading::fault)));
+    Yaml whole = merged(documents, reading);
     Map.Entry<String, String> first = texts.entrySet().iterator().next();
     if (ProjectDetection.isProject(options.meaning(), first.getKey(), first.getValue(), whole)) {
-      reading.readAsProject();
-      whole = ProjectTranslation.toStack(whole, reading);
+      reading.readAsProject(Tree.text(whole, "name"));
+      if (dotEnv && !options.selfContained()) {
+        warnOfUnusedOverride(texts.keySet(), whole, reading);
+      }
+      whole = ProjectTranslation.toStack(merged(documents, reading), reading);
+    } else {
+      whole = ServiceSelection.apply(whole, reading);
     }
     return content.apply(whole, reading);
+  }
+
+  private static Yaml merged(List<Yaml> documents, Reading reading) {
+    YamlMerge merge = new YamlMerge(reading::quietly, reading.isProject());
+    Yaml root = documents.get(0);
+    for (Yaml next : documents.subList(1, documents.size())) {
+      if (root instanceof Yaml.Mapping) {
+        // A document that is no mapping is refused for that.
+        root = next instanceof Yaml.Mapping ? merge.merge(root, next) : next;
+      }
+    }
+    return root;
+  }
+
+  /** Docker Compose reads an override file by itself, but only if no file is named. */
+  private static void warnOfUnusedOverride(Set<String> files, Yaml root, Reading reading) {
+    Matcher name = DEFAULT_NAME.matcher(files.iterator().next());
+    if (files.size() > 1 || !name.matches()) {
+      return;
+    }
+    for (String suffix : List.of(".override.yml", ".override.yaml")) {
+      String override = name.group(1) + suffix;
+      if (java.nio.file.Files.isRegularFile(reading.files().resolve(override, Map.of()))) {
+        reading.warn(
+            root.mark(),
+            "",
+            override
+                + " is not read, as with docker compose -f; to apply it, pass it as a second file");
+      }
+    }
   }
 
   private static Map<String, String> dotEnv(

@@ -32,6 +32,8 @@ public final class ComposeOptions {
   private final boolean selfContained;
   private final Meaning meaning;
   private final Set<String> profiles;
+  private final Set<String> services;
+  private final Set<String> excludedServices;
 
   /**
    * Selects whether a file is interpreted as {@code docker stack deploy} or as {@code docker
@@ -61,6 +63,8 @@ public final class ComposeOptions {
     selfContained = builder.selfContained;
     meaning = builder.meaning;
     profiles = builder.profiles;
+    services = builder.services;
+    excludedServices = builder.excludedServices;
   }
 
   /**
@@ -138,10 +142,29 @@ public final class ComposeOptions {
     return profiles;
   }
 
-  /** Returns a builder that is initialized with these options. */
+  /**
+   * Returns the services to read, or an empty set for all; see {@link Builder#services}.
+   *
+   * @since 0.5.0
+   */
+  public Set<String> services() {
+    return services;
+  }
+
+  /**
+   * Returns the services to leave out; see {@link Builder#excludedServices}.
+   *
+   * @since 0.5.0
+   */
+  public Set<String> excludedServices() {
+    return excludedServices;
+  }
+
+  /** Returns a builder that starts from these options. */
   public Builder toBuilder() {
     Builder builder = new Builder(stackName).environment(environment).strict(strict);
     builder.directory = directory;
+    builder.services(services).excludedServices(excludedServices);
     return builder.selfContained(selfContained).meaning(meaning).profiles(profiles);
   }
 
@@ -154,6 +177,8 @@ public final class ComposeOptions {
     private boolean selfContained;
     private Meaning meaning = Meaning.STACK;
     private Set<String> profiles = Set.of();
+    private Set<String> services = Set.of();
+    private Set<String> excludedServices = Set.of();
 
     private Builder(String stackName) {
       this.stackName = stackName;
@@ -221,7 +246,33 @@ public final class ComposeOptions {
       return this;
     }
 
-    /** Has no effect. Unknown and unsupported keys cause warnings unless {@link #strict} is set. */
+    /**
+     * Reads only these services and the services that they depend on, as {@code docker compose up
+     * SERVICE...} does. Naming a service enables its profiles. By default, all services are read.
+     * Reading fails with a {@link ComposeException} if the file does not define one of the names.
+     *
+     * @param names the names that the services have in the file
+     * @since 0.5.0
+     */
+    public Builder services(Collection<String> names) {
+      services = Set.copyOf(names);
+      return this;
+    }
+
+    /**
+     * Leaves these services out, even if other services depend on them. The other services then
+     * start without waiting for them. By default, no service is left out. Reading fails with a
+     * {@link ComposeException} if the file does not define one of the names.
+     *
+     * @param names the names that the services have in the file
+     * @since 0.5.0
+     */
+    public Builder excludedServices(Collection<String> names) {
+      excludedServices = Set.copyOf(names);
+      return this;
+    }
+
+    /** Changes nothing: unknown and unsupported keys are warnings unless {@link #strict} is set. */
     public Builder lenient(boolean dropUnsupported) {
       return this;
     }

@@ -93,7 +93,7 @@ final class EnvironmentReader {
     boolean optional = fields.has("required") && !fields.bool("required");
     boolean raw = fields.map("format", format -> format.oneOf(Map.of("raw", true))) != null;
     Map<String, String> known = new LinkedHashMap<>(earlier);
-    known.putAll(reading.variables());
+    known.putAll(reading.variables(item.mark()));
     return (item.isMapping() ? fields.at("path") : item)
         .parse(
             file -> {
@@ -132,7 +132,7 @@ final class EnvironmentReader {
                   + Value.shorten(pair.name())
                   + "' is the name of a variable here, blanks included; write NAME=value");
     }
-    String outside = pair.at().reading().variables().get(pair.name());
+    String outside = pair.at().reading().variables(pair.at().mark()).get(pair.name());
     String value = pair.text() == null ? outside : pair.text();
     if (value != null && value.isEmpty() && outside != null && !outside.isEmpty()) {
       pair.at()

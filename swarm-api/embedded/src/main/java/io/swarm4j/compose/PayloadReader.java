@@ -93,7 +93,7 @@ final class PayloadReader {
       case "environment" ->
           source.parse(
               text -> {
-                String value = reading.variables().get(text);
+                String value = reading.variables(source.mark()).get(text);
                 if (value == null) {
                   throw new IllegalArgumentException("is not set in the environment; set it");
                 }

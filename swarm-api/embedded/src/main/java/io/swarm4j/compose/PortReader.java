@@ -6,6 +6,7 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.PortSpec.PublishMode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -61,7 +62,34 @@ final class PortReader {
         }
       }
     }
-    return ports;
+    return service.section().reading().isProject() ? merged(ports) : ports;
+  }
+
+  /**
+   * Compose publishes one port on several addresses, such as 127.0.0.1 and ::1, by several items.
+   */
+  private static List<Placed<PortSpec>> merged(List<Placed<PortSpec>> ports) {
+    Map<Object, Placed<PortSpec>> merged = new LinkedHashMap<>();
+    for (Placed<PortSpec> port : ports) {
+      PortSpec spec = port.spec();
+      Object key = spec.published() == 0 ? new Object() : withBind(spec, List.of());
+      merged.merge(
+          key,
+          port,
+          (first, second) -> {
+            Set<String> addresses = new LinkedHashSet<>(first.spec().bind());
+            addresses.addAll(spec.bind());
+            boolean everywhere = first.spec().bind().isEmpty() || spec.bind().isEmpty();
+            return new Placed<>(
+                withBind(spec, everywhere ? List.of() : List.copyOf(addresses)), first.at());
+          });
+    }
+    return List.copyOf(merged.values());
+  }
+
+  private static PortSpec withBind(PortSpec port, List<String> bind) {
+    return new PortSpec(
+        port.name(), port.protocol(), port.target(), port.published(), port.publishMode(), bind);
   }
 
   /**

@@ -4,7 +4,9 @@ import io.swarm4j.model.Fault.Code;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ final class ProjectImports {
 
   ProjectImports(Reading reading) {
     this.reading = reading;
-    this.merge = new YamlMerge(reading::quietly);
+    this.merge = new YamlMerge(reading::quietly, true);
   }
 
   /**
@@ -38,14 +40,66 @@ final class ProjectImports {
             "services",
             (name, service) -> extended(root, name, service, depth));
     for (Yaml item : Tree.items(Tree.get(root, "include"))) {
-      Yaml included = Tree.mapping(item.mark());
-      for (Yaml path : Tree.items(Objects.requireNonNullElse(Tree.get(item, "path"), item))) {
-        Yaml file = load(new Value(reading, path, "include"), depth);
-        included = file == null ? included : merge.merge(included, resolve(file, depth + 1));
-      }
-      whole = merge.merge(included, whole);
+      whole = merge.merge(included(item, depth), whole);
     }
     return whole;
+  }
+
+  /**
+   * Reads one item of {@code include} as a project of its own. Its folder is that of its first
+   * file, unless {@code project_directory} names another.
+   */
+  private Yaml included(Yaml item, int depth) {
+    Yaml merged = Tree.mapping(item.mark());
+    List<Yaml> files = Tree.items(Objects.requireNonNullElse(Tree.get(item, "path"), item));
+    Yaml directory = Tree.get(item, "project_directory");
+    Path first = files.isEmpty() ? null : path(directory == null ? files.get(0) : directory);
+    if (first == null) {
+      return merged;
+    }
+    Path folder = directory == null ? Objects.requireNonNullElse(first.getParent(), first) : first;
+    Map<String, String> variables = variablesOf(item, folder);
+    for (Yaml name : files) {
+      Yaml file = load(new Value(reading, name, "include"), folder, variables, depth);
+      merged = file == null ? merged : merge.merge(merged, resolve(file, depth + 1));
+    }
+    return merged;
+  }
+
+  private @Nullable Path path(Yaml node) {
+    return new Value(reading, node, "include")
+        .parse(text -> reading.files().resolve(text, reading.variables()));
+  }
+
+  /** The variables of the including file win over those of {@code env_file} or {@code .env}. */
+  private Map<String, String> variablesOf(Yaml item, Path folder) {
+    Map<String, String> outer = reading.variables(item.mark());
+    List<Yaml> files = Tree.items(Tree.get(item, "env_file"));
+    Path dotEnv = folder.resolve(".env");
+    if (files.isEmpty() && java.nio.file.Files.isRegularFile(dotEnv)) {
+      files = List.of(Tree.scalar(item.mark(), escaped(dotEnv)));
+    }
+    Map<String, String> all = new TreeMap<>(outer);
+    for (Yaml file : files) {
+      Map<String, String> read =
+          new Value(reading, file, "include.env_file")
+              .parse(
+                  text -> {
+                    Path path = reading.files().resolve(text, outer);
+                    return DotEnv.read(
+                        reading.files().text(path),
+                        all,
+                        (line, message) ->
+                            reading.warn(new Mark(path.toString(), line, 1), "", message));
+                  });
+      all.putAll(read == null ? Map.of() : read);
+      all.putAll(outer);
+    }
+    return all;
+  }
+
+  private static String escaped(Path path) {
+    return path.toString().replace("$", "$$");
   }
 
   private Yaml extended(Yaml root, String name, Yaml service, int depth) {
@@ -56,12 +110,19 @@ final class ProjectImports {
     Value at = new Value(reading, key, "services." + name + ".extends");
     Yaml own = Tree.without(service, "extends");
     Yaml path = Tree.get(key, "file");
-    Yaml file = path == null ? root : load(new Value(reading, path, at.under("file")), depth);
+    Yaml file =
+        path == null
+            ? root
+            : load(
+                new Value(reading, path, at.under("file")),
+                null,
+                reading.variables(key.mark()),
+                depth);
     if (file == null) {
       return own;
     }
     checkDepth(at, depth);
-    String wanted = reading.quietly(Tree.text(key) + Tree.text(key, "service"));
+    String wanted = reading.quietly(key) + reading.quietly(key, "service");
     Yaml base = Tree.get(file, "services", wanted);
     if (base == null) {
       at.fault(
@@ -87,36 +148,93 @@ final class ProjectImports {
   }
 
   /**
-   * Reads a referenced compose file and makes its relative paths absolute. Returns null after
-   * recording an error.
+   * Reads another file and makes its relative paths absolute. Returns null after a fault.
+   *
+   * @param folder where relative paths start, or null for the folder of the file
    */
-  private @Nullable Yaml load(Value at, int depth) {
+  private @Nullable Yaml load(
+      Value at, @Nullable Path folder, Map<String, String> variables, int depth) {
     checkDepth(at, depth);
     return at.parse(
         text -> {
           Path path = reading.files().resolve(text, reading.variables());
-          Yaml file = YamlReader.read(path.toString(), reading.files().text(path), reading::fault);
+          String name = new String(path.toString().toCharArray()); // a key of its own
+          reading.setVariables(name, variables);
+          Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
           reading.spend(at, file.weight());
-          return rebased(file, Objects.requireNonNull(path.getParent()));
+          return rebased(file, folder != null ? folder : Objects.requireNonNull(path.getParent()));
         });
   }
 
   private Yaml rebased(Yaml file, Path folder) {
-    String prefix = folder.toString().replace("$", "$$") + "/";
+    String prefix = escaped(folder) + "/";
     UnaryOperator<Yaml> path = node -> prefixed(node, prefix, "[^/~].*");
     UnaryOperator<Yaml> source = node -> prefixed(node, prefix, "\\..*");
     Yaml moved =
         Tree.withEach(
-            inEach(file, "include", "path", path),
+            under(file, all -> rebasedIncludes(all, path), "include"),
             "services",
             (name, service) -> {
-              Yaml mounted = inEach(service, "volumes", "source", source);
+              Yaml mounted = inEach(rebasedProgram(service, folder), "volumes", "source", source);
               return under(inEach(mounted, "env_file", "path", path), path, "extends", "file");
             });
     for (String section : List.of("secrets", "configs")) {
       moved = Tree.withEach(moved, section, (name, payload) -> under(payload, path, "file"));
     }
     return moved;
+  }
+
+  private static Yaml rebasedIncludes(Yaml includes, UnaryOperator<Yaml> path) {
+    List<Yaml> items = new ArrayList<>(Tree.items(includes));
+    items.replaceAll(path);
+    for (String key : List.of("path", "env_file", "project_directory")) {
+      items.replaceAll(item -> under(item, value -> oneOrEach(value, path), key));
+    }
+    return Tree.sequence(includes.mark(), items);
+  }
+
+  private Yaml rebasedProgram(Yaml service, Path folder) {
+    UnaryOperator<Yaml> path = node -> programPath(node, folder, "[^/~].*");
+    Yaml moved = service;
+    for (String key : List.of("jar", "class_path", "java_home")) {
+      moved = under(moved, value -> oneOrEach(value, path), ProgramReader.KEY, key);
+    }
+    return under(moved, words -> rebasedCommand(words, folder), ProgramReader.KEY, "command");
+  }
+
+  private Yaml rebasedCommand(Yaml command, Path folder) {
+    List<Yaml> words = new ArrayList<>();
+    try {
+      if (command instanceof Yaml.Scalar line) {
+        Words.split(line.text()).forEach(word -> words.add(Tree.scalar(line.mark(), word)));
+      } else {
+        words.addAll(Tree.items(command));
+      }
+    } catch (IllegalArgumentException malformed) {
+      return command; // ProgramReader reports it
+    }
+    Yaml first = words.isEmpty() ? null : programPath(words.get(0), folder, "[^/$][^$]*/[^$]*");
+    if (first == null || first.equals(words.get(0))) {
+      return command;
+    }
+    words.set(0, first);
+    return Tree.sequence(command.mark(), words);
+  }
+
+  /** Version 0.4.0 started these paths at the first file, which counts if only that path exists. */
+  private Yaml programPath(Yaml node, Path folder, String relative) {
+    String text = reading.quietly(node).replaceFirst("/\\*$", "");
+    boolean former =
+        text.matches(relative)
+            && !folder.resolve(text).toFile().exists()
+            && reading.files().resolve(text, Map.of()).toFile().exists();
+    return former ? node : prefixed(node, escaped(folder) + "/", relative);
+  }
+
+  private static Yaml oneOrEach(Yaml node, UnaryOperator<Yaml> change) {
+    return node instanceof Yaml.Sequence list
+        ? Tree.sequence(list.mark(), list.items().stream().map(change).toList())
+        : change.apply(node);
   }
 
   /**
@@ -140,8 +258,12 @@ final class ProjectImports {
   }
 
   private Yaml prefixed(Yaml node, String prefix, String relative) {
-    return reading.quietly(Tree.text(node)).matches(relative)
-        ? Tree.scalar(node.mark(), prefix + Tree.text(node).replaceFirst("^\\./", ""))
-        : node;
+    String path = reading.quietly(node);
+    if (!path.matches(relative)) {
+      return node;
+    }
+    boolean fromVariable = path.startsWith("./") && !Tree.text(node).startsWith("./");
+    String written = fromVariable ? path.replace("$", "$$") : Tree.text(node);
+    return Tree.scalar(node.mark(), prefix + written.replaceFirst("^\\./", ""));
   }
 }

@@ -1,7 +1,9 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.internal.ComposeProject;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -53,12 +55,10 @@ final class ProjectTranslation {
   private ProjectTranslation(Yaml root, Reading reading) {
     this.reading = reading;
     this.services = Tree.entries(Tree.get(root, "services"));
-    this.profiles =
-        reading.options().profiles().isEmpty()
-            ? new TreeSet<>(
-                List.of(
-                    reading.variables().getOrDefault("COMPOSE_PROFILES", "").split(" *, *", -1)))
-            : reading.options().profiles();
+    this.profiles = new TreeSet<>(requestedProfiles(reading));
+    for (String selected : reading.options().services()) {
+      profiles.addAll(profilesOf(services.get(selected)));
+    }
     for (Yaml service : services.values()) {
       for (Yaml link : Tree.items(Tree.get(service, "links"))) {
         String[] names = Tree.text(link).split(":", 2);
@@ -70,17 +70,41 @@ final class ProjectTranslation {
   }
 
   static Yaml toStack(Yaml file, Reading reading) {
-    Yaml root = Tree.without(new ProjectImports(reading).resolve(file), "version", "name");
+    Yaml whole = Tree.without(new ProjectImports(reading).resolve(file), "version", "name");
+    new ProjectTranslation(whole, reading).checkProfiles(whole);
+    Yaml root = ServiceSelection.apply(whole, reading);
     ProjectTranslation project = new ProjectTranslation(root, reading);
-    project.checkProfiles(root);
     root = Tree.withEach(root, "services", project::service);
+    root = ServiceSelection.withoutUnused(project.withoutDots(root, "services"), reading);
     return Tree.withEach(
         root,
         "networks",
         (name, network) ->
-            reading.quietly(Tree.text(network, "driver")).equals("bridge")
+            reading.quietly(network, "driver").equals("bridge")
                 ? Tree.without(network, "driver", "driver_opts")
                 : network);
+  }
+
+  private static Collection<String> requestedProfiles(Reading reading) {
+    return reading.options().profiles().isEmpty()
+        ? List.of(reading.variables().getOrDefault("COMPOSE_PROFILES", "").split(" *, *", -1))
+        : reading.options().profiles();
+  }
+
+  /** Renames the services in the mapping under a key. Their former names remain as aliases. */
+  private Yaml withoutDots(Yaml node, String key) {
+    Yaml section = Tree.get(node, key);
+    if (section == null) {
+      return node;
+    }
+    Yaml renamed = section;
+    for (Map.Entry<String, Yaml> entry : Tree.entries(section).entrySet()) {
+      String name = ComposeProject.serviceName(entry.getKey());
+      if (!name.equals(entry.getKey()) && Tree.get(renamed, name) == null) {
+        renamed = Tree.with(Tree.without(renamed, entry.getKey()), entry.getValue(), name);
+      }
+    }
+    return renamed.equals(section) ? node : Tree.with(node, renamed, key);
   }
 
   private void checkProfiles(Yaml root) {
@@ -94,9 +118,9 @@ final class ProjectTranslation {
     }
   }
 
-  private List<String> profilesOf(Yaml service) {
+  private List<String> profilesOf(@Nullable Yaml service) {
     return Tree.items(Tree.get(service, "profiles")).stream()
-        .map(profile -> reading.quietly(Tree.text(profile)))
+        .map(profile -> reading.quietly(profile))
         .toList();
   }
 
@@ -109,7 +133,12 @@ final class ProjectTranslation {
     if (!isEnabled(written)) {
       return null;
     }
-    Yaml service = written;
+    Yaml service = new SharedNamespaces(services, reading).translate(name, written);
+    for (String key : List.of("command", "entrypoint")) {
+      if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {
+        service = Tree.without(service, key); // null asks for the default of the image
+      }
+    }
     Yaml build = Tree.get(service, "build");
     if (build != null) {
       String image = (reading.options().stackName() + "-" + name).toLowerCase(Locale.ROOT);
@@ -123,6 +152,7 @@ final class ProjectTranslation {
       }
     }
     service = health(aliases(name, dependencies(name, restart(name, service))));
+    service = withoutDots(service, "depends_on");
     return Tree.without(
         service,
         "profiles",
@@ -179,7 +209,7 @@ final class ProjectTranslation {
     if (wanted != null && isEnabled(wanted)) {
       return Tree.without(how, "required", "restart");
     }
-    if (!reading.quietly(Tree.text(how, "required")).equalsIgnoreCase("false")) {
+    if (!reading.quietly(how, "required").equalsIgnoreCase("false")) {
       new Value(reading, how, "services." + name + ".depends_on." + other)
           .fault(
               Code.UNKNOWN_REFERENCE,
@@ -202,7 +232,10 @@ final class ProjectTranslation {
     List<Yaml> names = new ArrayList<>(linkNames.getOrDefault(name, List.of()));
     names.addAll(Tree.items(Tree.get(service, "container_name")));
     names.addAll(Tree.items(Tree.get(service, "hostname")));
-    names.removeIf(alias -> !reading.quietly(Tree.text(alias)).matches("[\\w.-]+"));
+    if (name.contains(".")) {
+      names.add(Tree.scalar(service.mark(), name));
+    }
+    names.removeIf(alias -> !reading.quietly(alias).matches("[\\w.-]+"));
     if (names.isEmpty()) {
       return service;
     }
@@ -226,10 +259,12 @@ final class ProjectTranslation {
    * Docker Engine waits a full interval before the first check. Here the first interval becomes a
    * start period with frequent checks, so that a task is found healthy sooner.
    */
-  private static Yaml health(Yaml service) {
+  private Yaml health(Yaml service) {
     Yaml check = Tree.get(service, "healthcheck");
     if (check == null || Tree.get(check, "test") == null) {
       return service;
+    } else if (reading.quietly(check, "disable").equalsIgnoreCase("true")) {
+      return Tree.with(service, Tree.without(check, "test"), "healthcheck");
     }
     Yaml interval =
         Objects.requireNonNullElse(

@@ -8,13 +8,13 @@ import io.swarm4j.model.internal.Redactor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +27,18 @@ final class Reading {
   private final ComposeOptions options;
   private final Files files;
   private final Map<String, String> variables;
+
+  /**
+   * The variables of included files, by {@link Mark#file}. The keys are compared by identity,
+   * because two includes can read the same file with different variables.
+   */
+  private final IdentityHashMap<String, Map<String, String>> included = new IdentityHashMap<>();
+
   private final Set<ComposeFault> faults = new LinkedHashSet<>();
   private final Set<String> faultyPaths = new LinkedHashSet<>();
   private final Set<Warning> warnings = new LinkedHashSet<>();
   private final Comparator<Mark> order;
-  private final Map<String, Set<String>> hidden = new LinkedHashMap<>();
+  private final Map<String, Map<String, String>> hidden = new LinkedHashMap<>();
   private long produced;
   private boolean project;
 
@@ -47,7 +54,7 @@ final class Reading {
     this.files = files;
     Map<String, String> merged = new TreeMap<>(dotEnv);
     merged.putAll(options.environment());
-    variables = Collections.unmodifiableMap(merged);
+    variables = merged;
     order =
         Comparator.<Mark>comparingInt(mark -> names.indexOf(mark.file()))
             .thenComparing(mark -> mark);
@@ -65,8 +72,15 @@ final class Reading {
     return project;
   }
 
-  void readAsProject() {
+  /**
+   * Gives the file Compose's meaning, which includes the variable {@code COMPOSE_PROJECT_NAME}.
+   *
+   * @param name the {@code name} at the top level of the file, or an empty string
+   */
+  void readAsProject(String name) {
     project = true;
+    variables.putIfAbsent(
+        "COMPOSE_PROJECT_NAME", name.isEmpty() ? options.stackName() : quietly(name));
   }
 
   Files files() {
@@ -75,7 +89,17 @@ final class Reading {
 
   /** Returns the variables for interpolation. */
   Map<String, String> variables() {
-    return variables;
+    return Collections.unmodifiableMap(variables);
+  }
+
+  /** Returns the variables at a place, which are different in an included file. */
+  Map<String, String> variables(Mark place) {
+    return included.getOrDefault(place.file(), variables());
+  }
+
+  /** Sets the variables for all marks that have this very string as their file. */
+  void setVariables(String file, Map<String, String> ofFile) {
+    included.put(file, ofFile);
   }
 
   /**
@@ -141,7 +165,7 @@ final class Reading {
       String text =
           Interpolation.apply(
               raw,
-              variables,
+              variables(at.mark()),
               unset ->
                   warn(
                       at.mark(),
@@ -149,7 +173,7 @@ final class Reading {
                       "variable " + unset + " is not set; the empty string stands for it"),
               () -> loneDollar(at));
       if (!text.equals(raw)) {
-        filledIn(at.path(), raw);
+        filledIn(at, raw);
         spend(at, text.length());
       }
       return text;
@@ -166,11 +190,16 @@ final class Reading {
    * Records which variables the scalar at {@code path} uses, so that their values can be redacted
    * from messages. Keys whose values are safe to show, such as {@code image}, are exempt.
    */
-  private void filledIn(String path, String raw) {
-    if (!Disclosure.showsComposeKey(path)) {
+  private void filledIn(Value at, String raw) {
+    if (!Disclosure.showsComposeKey(at.path())) {
+      Map<String, String> values = variables(at.mark());
       Interpolation.names(raw)
-          .filter(variables::containsKey)
-          .forEach(name -> hidden.computeIfAbsent(path, first -> new TreeSet<>()).add(name));
+          .filter(values::containsKey)
+          .forEach(
+              name ->
+                  hidden
+                      .computeIfAbsent(at.path(), first -> new TreeMap<>())
+                      .put(name, values.get(name)));
     }
   }
 
@@ -179,15 +208,15 @@ final class Reading {
    * path, at its ancestors or at its descendants.
    */
   private Redactor redactor(String path) {
-    Set<String> names = new TreeSet<>();
+    Map<String, String> values = new TreeMap<>();
     hidden.forEach(
         (key, used) -> {
           if (isWithin(key, path) || isWithin(path, key)) {
-            names.addAll(used);
+            values.putAll(used);
           }
         });
     Redactor redactor = new Redactor();
-    names.forEach(name -> redactor.hide("variable " + name, variables.getOrDefault(name, "")));
+    values.forEach((name, value) -> redactor.hide("variable " + name, value));
     return redactor;
   }
 
@@ -220,12 +249,22 @@ final class Reading {
    * text unchanged.
    */
   String quietly(String raw) {
+    return quietly(raw, variables);
+  }
+
+  /** Returns the text under a path of keys with its variables filled in, and reports nothing. */
+  String quietly(@Nullable Yaml node, String... path) {
+    Yaml found = Tree.get(node, path);
+    return found == null ? "" : quietly(Tree.text(found), variables(found.mark()));
+  }
+
+  private String quietly(String raw, Map<String, String> values) {
     if (produced > Limits.PRODUCED) {
       // The size limit is exceeded. The error is reported when the file next generates data.
       return raw;
     }
     try {
-      String text = Interpolation.apply(raw, variables, unset -> {}, () -> {});
+      String text = Interpolation.apply(raw, values, unset -> {}, () -> {});
       produced += text.equals(raw) ? 0 : text.length();
       return text;
     } catch (Interpolation.LimitException tooLong) {

@@ -22,16 +22,19 @@ final class YamlMerge {
   private static final Set<String> LISTS_OR_ONE =
       Set.of(SERVICE + "env_file", SERVICE + "dns", SERVICE + "dns_search", SERVICE + "tmpfs");
 
+  /** The keys that hold either a list of names, or a mapping from names to settings. */
+  private static final Set<String> BY_NAME = Set.of(SERVICE + "depends_on", SERVICE + "networks");
+
   private final UnaryOperator<String> filledIn;
+  private final boolean project;
   private final Map<String, Function<Yaml, String>> identities;
 
   /**
-   * Creates a merger.
-   *
-   * @param filledIn substitutes the variables in a text, so that ports, mounts and sources are
-   *     compared by their actual values
+   * @param filledIn puts the values of variables into a text
+   * @param project whether a null command resets the command below it, as in Docker Compose
    */
-  YamlMerge(UnaryOperator<String> filledIn) {
+  YamlMerge(UnaryOperator<String> filledIn, boolean project) {
+    this.project = project;
     this.filledIn = filledIn;
     this.identities =
         Map.of(
@@ -55,10 +58,16 @@ final class YamlMerge {
 
   private Yaml merge(String path, Yaml base, Yaml over) {
     if (over instanceof Yaml.Scalar scalar && scalar.isNull()) {
-      return base;
+      return project && path.matches("services\\.\\*\\.(command|entrypoint)") ? over : base;
     }
     if (REPLACED.contains(path) || (path.equals(SERVICE + "logging") && otherDriver(base, over))) {
       return over;
+    }
+    if (BY_NAME.contains(path) && (base instanceof Yaml.Mapping || over instanceof Yaml.Mapping)) {
+      if (Tree.byName(base) instanceof Yaml.Mapping below
+          && Tree.byName(over) instanceof Yaml.Mapping above) {
+        return mappings(path, below, above);
+      }
     }
     if (base instanceof Yaml.Mapping below && over instanceof Yaml.Mapping above) {
       return mappings(path, below, above);

@@ -4,12 +4,16 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.Program;
 import io.swarm4j.compose.ComposeOptions.Meaning;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -232,5 +236,137 @@ class ProjectTest {
 
     assertThatThrownBy(() -> read("include: [other.yml]"))
         .hasMessageContaining("without access to files");
+  }
+
+  @Test
+  void eachIncludedFileHasItsOwnVariablesBelowThoseOfTheProject() throws IOException {
+    write("base.yml", "services: {base: {image: 'db:${VERSION}', environment: [OWNER, ZONE]}}");
+    for (String name : List.of("a", "b")) {
+      write(
+          name + "/compose.yml",
+          "services: {" + name + ": {extends: {file: ../base.yml, service: base}}}");
+      write(name + "/.env", "VERSION=" + name + "\nOWNER=" + name + "\nZONE=" + name);
+    }
+    write(".env", "OWNER=main");
+
+    Map<String, ServiceSpec> services = read("include: [a/compose.yml, b/compose.yml]");
+
+    assertThat(services.get("a").task().container().image()).isEqualTo("db:a");
+    assertThat(services.get("b").task().container().image()).isEqualTo("db:b");
+    assertThat(services.get("b").task().container().env())
+        .isEqualTo(Map.of("OWNER", "main", "ZONE", "b"));
+  }
+
+  @Test
+  void pathsOfProgramsStartAtTheIncludedFileUnlessOnlyTheFirstFileHasThem() throws IOException {
+    write(
+        "orders/compose.yml",
+        """
+        services:
+          jar: {image: jar, x-program: {jar: target/o.jar}}
+          command: {image: command, x-program: {command: bin/run --fast}}
+          former: {image: former, x-program: {jar: orders/f.jar}}
+        """);
+    write("orders/f.jar", "");
+    Path file = write("compose.yml", "include: [orders/compose.yml]");
+
+    assertThat(ComposeFile.programs(List.of(file), options.build()))
+        .containsEntry("jar", Program.jar(folder.resolve("orders/target/o.jar")))
+        .containsEntry("command", Program.command(folder + "/orders/bin/run", "--fast"))
+        .containsEntry("former", Program.jar(folder.resolve("orders/f.jar")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"name: shop, shop-db", "version: '3', s-db"})
+  void theNameOfTheProjectIsAVariable(String head, String image) throws IOException {
+    ServiceSpec db =
+        read(head + "\nservices: {db: {image: '${COMPOSE_PROJECT_NAME}-db'}}").get("db");
+
+    assertThat(db.task().container().image()).isEqualTo(image);
+  }
+
+  @Test
+  void onlyTheSecretsOfEnabledServicesMustExist() throws IOException {
+    String file =
+        """
+        services:
+          app: {image: i}
+          backup: {image: i, profiles: [prod], secrets: [key], configs: [{source: token}]}
+        secrets: {key: {file: prod.key}}
+        configs: {token: {environment: TOKEN}}
+        """;
+    assertThat(read(file)).containsOnlyKeys("app");
+
+    options.profiles(List.of("prod"));
+    assertThatThrownBy(() -> read(file)).hasMessageContainingAll("prod.key", "TOKEN");
+  }
+
+  @Test
+  void spellingsThatOnlyComposeAcceptsAreRead() throws IOException {
+    Map<String, ServiceSpec> services =
+        read(
+            """
+            services:
+              app: {image: i, command: null, entrypoint: ~, depends_on: [db.local]}
+              db.local:
+                image: i
+                ports: ["127.0.0.1:5432:5432", "[::1]:5432:5432", "80:80", "[::]:80:80"]
+                healthcheck: {test: ready, disable: true}
+            """);
+
+    ServiceSpec db = services.get("db-local");
+    assertThat(db.task().networks().get(0).aliases()).contains("db.local");
+    assertThat(db.task().container().health()).isEqualTo(HealthCheck.DISABLED);
+    assertThat(db.endpoint().ports())
+        .extracting(PortSpec::bind)
+        .containsExactly(List.of("127.0.0.1", "::1"), List.of());
+    assertThat(services.get("app").task().dependsOn())
+        .extracting(Dependency::service)
+        .containsExactly("s_db-local");
+  }
+
+  @Test
+  void anOverrideFileThatIsNotPassedIsNamed() throws IOException {
+    Path file = write("compose.yml", "services: {db: {image: i}}");
+    Path override = write("compose.override.yml", "services: {db: {image: j}}");
+
+    assertThat(ComposeFile.read(file, options.build()).warnings().toString())
+        .contains("compose.override.yml is not read");
+    assertThat(ComposeFile.read(List.of(file, override), options.build()).warnings()).isEmpty();
+  }
+
+  @Test
+  void aSidecarCallsItsServiceAsLocalhostAndGetsItsVolumes() throws IOException {
+    Path file =
+        write(
+            "compose.yml",
+            """
+            services:
+              seed:
+                image: i
+                network_mode: service:db
+                volumes_from: ["db:ro"]
+                command: load -h localhost
+                environment: ["URL=http://127.0.0.1:80"]
+              db: {image: i, networks: [back], volumes: ["data:/data"]}
+              other: {image: i}
+            networks: {back: {}}
+            volumes: {data: {}}
+            """);
+
+    Stack stack = ComposeFile.read(file, options.services(List.of("seed")).build());
+
+    TaskSpec seed = stack.services().get(0).task();
+    assertThat(stack.services()).hasSize(2);
+    assertThat(seed.container().args()).containsExactly("load", "-h", "db");
+    assertThat(seed.container().env())
+        .isEqualTo(Map.of("URL", "http://db:80", ComposeProject.NETWORK_HOST, "db"));
+    assertThat(seed.networks())
+        .extracting(NetworkAttachmentSpec::network)
+        .containsExactly("s_back");
+    assertThat(seed.dependsOn()).extracting(Dependency::service).containsExactly("s_db");
+    assertThat(seed.container().mounts())
+        .singleElement()
+        .matches(mount -> mount.readOnly() && "s_data".equals(mount.source()));
   }
 }

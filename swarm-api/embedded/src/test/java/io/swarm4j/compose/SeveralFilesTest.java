@@ -11,6 +11,7 @@ import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskSpec;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -216,5 +217,26 @@ class SeveralFilesTest {
     Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0, (byte) 0xd8});
     assertThatThrownBy(() -> ComposeFile.read(file, ComposeOptions.of("s")))
         .hasMessageContainingAll("line 1", "save the file as UTF-8");
+  }
+
+  @Test
+  void aListOfNamesAndAMappingAreMergedWithTheSettingsOfTheMapping(@TempDir Path project)
+      throws IOException {
+    Path base = project.resolve("base.yml");
+    Path over = project.resolve("over.yml");
+    java.nio.file.Files.writeString(
+        base, "services: {app: {image: i, depends_on: [db], networks: [default]}, db: {image: i}}");
+    java.nio.file.Files.writeString(
+        over,
+        """
+        services:
+          app: {depends_on: {db: {condition: service_healthy}}, networks: {default: {aliases: [www]}}}
+        """);
+
+    TaskSpec app =
+        ComposeFile.read(List.of(base, over), ComposeOptions.of("s")).services().get(0).task();
+
+    assertThat(app.dependsOn()).singleElement().asString().contains("HEALTHY");
+    assertThat(app.networks().get(0).aliases()).contains("www");
   }
 }

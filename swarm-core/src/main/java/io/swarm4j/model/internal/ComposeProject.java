@@ -4,6 +4,8 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Defines the label that marks a service whose compose file was read with Docker Compose semantics
@@ -34,6 +36,15 @@ public final class ComposeProject {
    */
   public static final String RESTART_KILLED = "restart-killed";
 
+  /**
+   * The variable that names the service whose network a sidecar shares by {@code network_mode}. The
+   * name ends in {@code HOST}, so a native program gets the address in it.
+   */
+  public static final String NETWORK_HOST = "SWARM_NETWORK_HOST";
+
+  private static final Pattern LOCALHOST =
+      Pattern.compile("(?<![\\w.-])(localhost|127\\.0\\.0\\.1)(?![\\w.-])");
+
   private static final int KILLED = 137;
 
   private ComposeProject() {}
@@ -54,5 +65,15 @@ public final class ComposeProject {
         && container != null
         && Integer.valueOf(KILLED).equals(container.exitCode())
         && !(ended.status().reason() instanceof Reason.Unhealthy);
+  }
+
+  /** Replaces {@code localhost} and {@code 127.0.0.1} in a text by a host name. */
+  public static String withLocalhostAs(String host, String text) {
+    return LOCALHOST.matcher(text).replaceAll(Matcher.quoteReplacement(host));
+  }
+
+  /** Returns the name that a service of the file has in a stack, where names have no dots. */
+  public static String serviceName(String inFile) {
+    return inFile.replace('.', '-');
   }
 }

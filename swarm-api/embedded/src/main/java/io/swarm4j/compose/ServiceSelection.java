@@ -1,0 +1,144 @@
+package io.swarm4j.compose;
+
+import io.swarm4j.model.Fault.Code;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the services that {@link ComposeOptions#services} and {@link
+ * ComposeOptions#excludedServices} leave out.
+ *
+ * <p>This happens before the services are read, so an error in a service that is left out, such as
+ * a missing {@code env_file}, does not refuse the file.
+ */
+final class ServiceSelection {
+  private ServiceSelection() {}
+
+  /** Returns the file with the selected services only. */
+  static Yaml apply(Yaml root, Reading reading) {
+    Set<String> chosen = reading.options().services();
+    Set<String> excluded = reading.options().excludedServices();
+    if (chosen.isEmpty() && excluded.isEmpty()) {
+      return root;
+    }
+    Map<String, Yaml> services = Tree.entries(Tree.get(root, "services"));
+    check(new Value(reading, root, "services"), services.keySet());
+    Set<String> kept = new HashSet<>();
+    Deque<String> pending = new ArrayDeque<>(chosen.isEmpty() ? services.keySet() : chosen);
+    while (!pending.isEmpty()) {
+      String name = pending.remove();
+      if (!excluded.contains(name) && kept.add(name)) {
+        pending.addAll(dependencies(services.get(name), reading));
+      }
+    }
+    Yaml selected =
+        Tree.withEach(
+            root,
+            "services",
+            (name, service) -> kept.contains(name) ? withoutDependencies(service, excluded) : null);
+    return withoutUnused(selected, reading);
+  }
+
+  private static void check(Value at, Set<String> defined) {
+    Set<String> chosen = at.reading().options().services();
+    Set<String> excluded = at.reading().options().excludedServices();
+    Set<String> named = new TreeSet<>(chosen);
+    named.addAll(excluded);
+    for (String name : named) {
+      String service = "service '" + Value.shorten(name) + "'";
+      if (!defined.contains(name)) {
+        at.fault(
+            Code.UNKNOWN_REFERENCE,
+            name,
+            service + " is selected or excluded, but not defined; write one of " + defined);
+      } else if (chosen.contains(name) && excluded.contains(name)) {
+        at.fault(
+            Code.CONTRADICTION,
+            name,
+            service + " is both selected and excluded; remove it from one of the two lists");
+      }
+    }
+    if (chosen.isEmpty() && excluded.containsAll(defined)) {
+      at.fault(Code.CONTRADICTION, "", "all services are excluded; keep at least one");
+    }
+  }
+
+  private static List<String> dependencies(@Nullable Yaml service, Reading reading) {
+    List<String> names = names(Tree.get(service, "depends_on"), reading);
+    for (String key : List.of("links", "volumes_from")) {
+      names(Tree.get(service, key), reading).forEach(name -> names.add(name.split(":", 2)[0]));
+    }
+    names.add(SharedNamespaces.networkOwner(service, reading));
+    return names;
+  }
+
+  private static Yaml withoutDependencies(Yaml service, Set<String> excluded) {
+    Yaml result = service;
+    for (String key : List.of("depends_on", "links")) {
+      Yaml written = Tree.get(service, key);
+      if (written instanceof Yaml.Sequence list) {
+        List<Yaml> items = new ArrayList<>(list.items());
+        items.removeIf(item -> excluded.contains(Tree.text(item).split(":", 2)[0]));
+        result = Tree.with(result, Tree.sequence(list.mark(), items), key);
+      } else if (written != null) {
+        result = Tree.with(result, Tree.without(written, excluded.toArray(String[]::new)), key);
+      }
+    }
+    return result;
+  }
+
+  /**
+   * Removes the secrets and configs that no service uses and that cannot be read. After a
+   * selection, it also removes the networks that no service uses.
+   */
+  static Yaml withoutUnused(Yaml root, Reading reading) {
+    boolean selected =
+        !reading.options().services().isEmpty() || !reading.options().excludedServices().isEmpty();
+    Yaml result = root;
+    for (String section : List.of("secrets", "configs", "networks")) {
+      Set<String> used = new HashSet<>(Set.of(Definitions.DEFAULT_NETWORK));
+      for (Yaml service : Tree.entries(Tree.get(root, "services")).values()) {
+        used.addAll(names(Tree.get(service, section), reading));
+      }
+      result =
+          Tree.withEach(
+              result,
+              section,
+              (name, definition) -> {
+                boolean needless =
+                    section.equals("networks") ? selected : lacksContent(definition, reading);
+                return needless && !used.contains(name) ? null : definition;
+              });
+    }
+    return result;
+  }
+
+  private static boolean lacksContent(Yaml payload, Reading reading) {
+    String variable = reading.quietly(payload, "environment");
+    String file = reading.quietly(payload, "file");
+    try {
+      return file.isEmpty()
+          ? !variable.isEmpty() && !reading.variables(payload.mark()).containsKey(variable)
+          : !reading.files().resolve(file, reading.variables()).toFile().isFile();
+    } catch (IllegalArgumentException noPath) {
+      return false; // PayloadReader reports it
+    }
+  }
+
+  /** Returns the keys of a mapping, or the names or sources in a list. */
+  private static List<String> names(@Nullable Yaml node, Reading reading) {
+    List<String> names = new ArrayList<>(Tree.entries(node).keySet());
+    if (node instanceof Yaml.Sequence list) {
+      list.items()
+          .forEach(item -> names.add(reading.quietly(item) + reading.quietly(item, "source")));
+    }
+    return names;
+  }
+}
