@@ -2,7 +2,7 @@ package io.swarm4j.examples.terminal;
 
 /** Shortens the error messages of tasks for display in a terminal. */
 public final class Reasons {
-  private static final String OTHER_IMAGES = " \\(registered: [^)]*\\)";
+  private static final String OTHER_IMAGES = " \\(registered: [^)]*\\)(; register .*? out)?";
 
   private Reasons() {}
 

@@ -14,7 +14,12 @@ public final class UnknownImage {
   /** Returns a failure that names the missing image and lists the registered images. */
   public static TaskFailure failure(String image, List<String> registered) {
     String known = registered.isEmpty() ? "none" : String.join(", ", registered);
-    String text = "no such image: " + image + " (registered: " + known + ")";
+    String text =
+        "no such image: "
+            + image
+            + " (registered: "
+            + known
+            + "); register Java code or a Program for it, add a stand-in, or leave the service out";
     return new TaskFailure(new Reason.Image(image, text), text);
   }
 }

@@ -87,7 +87,7 @@ final class Blockers {
     if (!service.spec().mode().isJob()
         && !Tally.isChanging(view, service)
         && Tally.of(view, service, Duration.ZERO).isGivenUp()) {
-      return Convergences.givenUp(service);
+      return Convergences.givenUp(view, service);
     }
     return "";
   }

@@ -18,6 +18,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
@@ -164,7 +165,7 @@ public record Convergences(
       }
     }
     if (tally.isGivenUp()) {
-      return stopped(service, givenUp(service), service.meta().updatedAt());
+      return stopped(service, givenUp(view, service), service.meta().updatedAt());
     } else if (!tally.isReached(service)) {
       return underWay("the swarm is working on it", service.meta().updatedAt());
     } else if (tally.steadyAt().isAfter(now)) {
@@ -196,13 +197,15 @@ public record Convergences(
         Standing.STOPPED, why, since, new Convergence.Paused(service, why, problems(service)));
   }
 
-  static String givenUp(Service service) {
+  static String givenUp(View view, Service service) {
     RestartPolicy policy = service.spec().task().effectiveRestart();
     String cause =
         policy.condition() == RestartCondition.NONE
             ? "its restart policy does not replace tasks that failed"
             : "all restart attempts are used up (" + policy.maxAttempts() + ")";
-    return cause + "; a forced update starts it again";
+    String image = ImageSupport.normalized(service.spec().task().container().image());
+    boolean unknown = ImageSupport.best(view.nodes(), node -> true, image) == ImageSupport.LACKS;
+    return unknown ? "no node has its image" : cause + "; a forced update starts it again";
   }
 
   /**

@@ -58,6 +58,7 @@ class HopelessStacksTest {
       System.out.println(outcome);
 
       assertThat(outcome.toString())
+          .contains("add a stand-in, or leave the service out")
           .contains("no such image: console", "gone into the background", "last lines: forking")
           .contains("table payments_2024 is missing for (hidden", "it depends on s_payments")
           .contains(taken.getLocalPort() + " does not answer", "its health check says: NO PONG");
@@ -70,5 +71,12 @@ class HopelessStacksTest {
         outcome("services: {app: {image: failing, restart: always}}").services().get("s_app");
 
     assertThat(outcome).isInstanceOf(Convergence.TimedOut.class).asString().contains("is missing");
+  }
+
+  @Test
+  void anImageWithoutAProgramIsNotAnsweredWithAForcedUpdate() {
+    assertThat(outcome("services: {console: {image: console}}").toString())
+        .contains("register Java code or a Program for it")
+        .doesNotContain("forced update");
   }
 }
