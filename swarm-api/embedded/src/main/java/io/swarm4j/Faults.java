@@ -38,6 +38,19 @@ import java.util.List;
  * <p>Implementations are thread-safe. See {@code docs/testing.md} in the manual.
  */
 public interface Faults {
+  /**
+   * The name for clients outside of the swarm, such as an application in the test's JVM. It stands
+   * for all connections to published ports that no task has opened, whichever node they enter by:
+   *
+   * <pre>{@code
+   * try (var cut = faults.between(Faults.APPLICATION, "postgres").partition()) { ... }
+   * }</pre>
+   *
+   * <p>A fault between the application and a side that publishes no port is refused.
+   *
+   * @since 0.5.0
+   */
+  String APPLICATION = "@application";
 
   /**
    * Blocks all traffic between two groups. The traffic is dropped silently, without a reset.
@@ -126,14 +139,21 @@ public interface Faults {
   Active kill(String name);
 
   /**
-   * Simulates a power failure of a node. The node's tasks disappear, and their peers receive no
-   * response. Closing the fault starts the node again and, if the node can reach the managers,
-   * waits until the node is ready.
+   * Kills the running tasks of a slot or service and erases their files, so that their successors
+   * start with an empty disk. That includes the content of the named volumes that the tasks can
+   * write to, even if other services share them. Bind mounts are never touched.
    *
-   * @param node the host name of the node
-   * @return the fault, which powers the node on when it is closed
-   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a service or slot
-   * @throws io.swarm4j.model.ConflictException if the node is not running
+   * @throws io.swarm4j.model.ConflictException if no task runs, or if a task is not a {@link
+   *     Program}
+   * @since 0.5.0
+   */
+  default void loseDisk(String name) {
+    throw new UnsupportedOperationException("loseDisk");
+  }
+
+  /**
+   * A node loses power: its tasks are gone, and their peers meet silence. It starts again when the
+   * fault ends, which waits until the node is ready if it can reach the managers.
    */
   Active powerOff(String node);
 
@@ -177,9 +197,17 @@ public interface Faults {
   List<Event> timeline();
 
   /**
-   * The traffic in both directions between two nodes, services or slots, as {@link Faults#between}
-   * selects it. Each method injects one fault into this traffic.
+   * Returns a message for each network fault that has ended without meeting a connection between
+   * its two sides, oldest first. Such a fault has usually named the wrong sides. The messages are
+   * also logged as warnings.
+   *
+   * @since 0.5.0
    */
+  default List<String> warnings() {
+    return List.of();
+  }
+
+  /** The traffic between two sides, in both directions. */
   interface Link {
 
     /**

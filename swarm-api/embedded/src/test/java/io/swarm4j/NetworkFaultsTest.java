@@ -349,4 +349,43 @@ class NetworkFaultsTest {
       return new byte[0];
     }
   }
+
+  @Test
+  void theApplicationIsASideOfItsOwnAtEachNode() throws IOException {
+    int port = swarm.services().uri("echo", ECHO).getPort();
+    for (Object node : swarm.nodeAddresses().values()) {
+      try (Socket outside = new Socket(node.toString().replace("/", ""), port);
+          Socket inside = Way.VIRTUAL_ADDRESS.open(ECHO)) {
+        assertThat(echoed(outside)).isEqualTo(7);
+
+        try (var cut = faults.between(Faults.APPLICATION, "echo").partition()) {
+          assertThat(echoed(inside)).isEqualTo(7);
+          outside.setSoTimeout(TIMEOUT_MILLIS);
+          assertThatThrownBy(() -> echoed(outside)).isInstanceOf(SocketTimeoutException.class);
+        }
+        outside.setSoTimeout(0);
+        assertThat(outside.getInputStream().read()).isEqualTo(7);
+      }
+    }
+    assertThat(faults.warnings()).noneMatch(text -> text.contains("@application"));
+  }
+
+  private static int echoed(Socket socket) throws IOException {
+    socket.getOutputStream().write(7);
+    return socket.getInputStream().read();
+  }
+
+  @Test
+  void aFaultThatCannotHaveAnEffectIsRefusedOrReported() {
+    assertThatThrownBy(() -> faults.between(Faults.APPLICATION, "client").partition())
+        .hasMessageContaining("publish a port of the other side");
+    assertThatThrownBy(() -> faults.kill(Faults.APPLICATION))
+        .hasMessageContaining("only network faults");
+    assertThatThrownBy(() -> faults.loseDisk("echo")).hasMessageContaining("is not a program");
+
+    faults.between("m1", "neighbour").partition().close();
+
+    assertThat(faults.warnings())
+        .anyMatch(text -> text.contains("m1 and neighbour has affected no connection"));
+  }
 }

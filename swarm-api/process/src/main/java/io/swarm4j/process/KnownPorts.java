@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
@@ -60,12 +62,15 @@ final class KnownPorts {
 
   private static final int HIGHEST = 65_535;
 
+  /** A service can publish a range of thousands of ports, which need no variable each. */
+  private static final int MAX_PORT_VARIABLES = 64;
+
   private final TaskContext context;
   private final boolean named;
   private final boolean project;
   private final Set<Integer> own = new LinkedHashSet<>();
   private final @Nullable PortMap shared;
-  private final Set<InetSocketAddress> given = ConcurrentHashMap.newKeySet();
+  private final Map<InetSocketAddress, String> given = new ConcurrentHashMap<>();
 
   /**
    * Creates the translator for one task.
@@ -101,72 +106,81 @@ final class KnownPorts {
     return given;
   }
 
-  /**
-   * Returns the address on this machine at which a program that maps its own ports listens, or will
-   * listen, for the given port.
-   */
+  /** Returns the port on which the task has to listen for each of its declared ports. */
+  Map<Integer, Integer> toListenOn(boolean mapped) {
+    Map<Integer, Integer> ports = new LinkedHashMap<>();
+    own.stream()
+        .limit(MAX_PORT_VARIABLES)
+        .forEach(port -> ports.put(port, mapped ? port : onMachine(assigned(), port)));
+    return ports;
+  }
+
+  /** Where a program that maps its ports by itself listens, or will, for one of them. */
   InetSocketAddress mapped(int port) {
     return new InetSocketAddress(TaskAddresses.first(context), onMachine(assigned(), port));
   }
 
   /**
-   * Returns the text with each {@code host:port} replaced by the address at which the task can
-   * reach it. For a service with Docker Compose semantics whose tasks have their own addresses,
-   * host names without a port are replaced too, and {@code localhost} in an auxiliary command
-   * becomes the task's address.
+   * The same text with each {@code host:port} as it is reached from here. In a Compose project,
+   * hosts without a port are replaced, too, and {@code localhost} beside the task is the task.
    *
-   * @param before the name of the variable whose value the text is, or the preceding argument
-   * @param beside whether the text is for an auxiliary command, such as a health check
+   * @param origin what a message calls the text
+   * @param before the name of its variable, or the argument before it
+   * @param beside whether it is for a further command, such as a health check
    */
-  String translate(String before, String text, boolean beside) {
-    noteLiterals(text);
+  String translate(String origin, String before, String text, boolean beside) {
+    noteLiterals(origin, text);
     if (shared == null && !named) {
       return text;
     }
-    String reached = HOST_AND_PORT.matcher(text).replaceAll(found -> reached(found, beside));
+    String reached =
+        HOST_AND_PORT.matcher(text).replaceAll(found -> reached(origin, found, beside));
     if (!project || shared != null) {
       // If all tasks share one address, a host name without a port cannot be translated.
       return reached;
     } else if (BEFORE_HOST.matcher(before).matches() && reached.matches(NAME)) {
-      reached = address(reached);
+      reached = address(origin, reached);
     }
-    reached = HOST.matcher(reached).replaceAll(found -> "$1" + address(found.group(2)));
+    reached = HOST.matcher(reached).replaceAll(found -> "$1" + address(origin, found.group(2)));
     return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().get(0)) : reached;
   }
 
   /**
-   * Returns the addresses that have been found so far in the task's arguments and variables. Port 0
-   * stands for any port.
+   * The addresses that texts have given to the task so far, with port 0 for any, and which text.
    */
-  Set<InetSocketAddress> given() {
-    return Set.copyOf(given);
+  Map<InetSocketAddress, String> given() {
+    return Map.copyOf(given);
   }
 
   /**
    * Records the loopback addresses and port-like numbers in the text as possible destinations of
    * the task. Any such number may be a published port, regardless of its context.
    */
-  private void noteLiterals(String text) {
+  private void noteLiterals(String origin, String text) {
     Matcher found = LITERAL.matcher(text);
     while (found.find()) {
       if (found.group(1) != null) {
-        given.add(new InetSocketAddress(Ip.parse(found.group(1)).toInetAddress(), 0));
+        given.putIfAbsent(
+            new InetSocketAddress(Ip.parse(found.group(1)).toInetAddress(), 0),
+            origin + " has that address");
       } else {
         int port = Integer.parseInt(found.group(2));
         if (port <= HIGHEST && !own.contains(port)) {
-          given.add(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+          given.putIfAbsent(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+              origin + " has the number of a published port");
         }
       }
     }
   }
 
-  private String reached(MatchResult found, boolean beside) {
+  private String reached(String origin, MatchResult found, boolean beside) {
     int port = found.group(1) == null ? 0 : Integer.parseInt(found.group(2));
     List<Ip> addresses = List.of();
     if (port >= 1 && port <= HIGHEST && !isImage(found.group())) {
       boolean local = found.group(1).equals("localhost") || found.group(1).equals("127.0.0.1");
       if (!local) {
-        addresses = addresses(found.group(1));
+        addresses = addresses(origin, found.group(1));
       } else if (own.contains(port) || (project && beside)) {
         addresses = assigned().subList(0, 1);
       }
@@ -186,8 +200,8 @@ final class KnownPorts {
     return image.substring(image.lastIndexOf('/') + 1).matches(Pattern.quote(text) + "(\\D.*)?");
   }
 
-  private String address(String host) {
-    List<Ip> addresses = addresses(host);
+  private String address(String origin, String host) {
+    List<Ip> addresses = addresses(origin, host);
     return addresses.size() == 1 ? addresses.get(0).toString() : host;
   }
 
@@ -196,7 +210,7 @@ final class KnownPorts {
    * aliases resolve to this task, because the service's address would not lead to the task until it
    * is healthy.
    */
-  private List<Ip> addresses(String host) {
+  private List<Ip> addresses(String origin, String host) {
     if (project
         && context.service().task().networks().stream()
             .anyMatch(network -> network.aliases().contains(host))) {
@@ -210,7 +224,10 @@ final class KnownPorts {
                 context.task().attachments().stream()
                     .map(attachment -> attachment.network())
                     .toList());
-    found.forEach(address -> given.add(new InetSocketAddress(address.toInetAddress(), 0)));
+    found.forEach(
+        address ->
+            given.putIfAbsent(
+                new InetSocketAddress(address.toInetAddress(), 0), origin + " names " + host));
     return found;
   }
 

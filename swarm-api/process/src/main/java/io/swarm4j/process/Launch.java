@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -105,6 +104,11 @@ final class Launch {
     }
     List<String> addresses =
         TaskAddresses.of(context).stream().map(InetAddress::getHostAddress).toList();
+    if (extension != TaskExtension.NONE) {
+      ports
+          .toListenOn(extension.hasOwnNetwork())
+          .forEach((declared, actual) -> all.put("SWARM_PORT_" + declared, "" + actual));
+    }
     all.put("SWARM_TASK_ADDRESS", addresses.get(0));
     all.put("SWARM_TASK_ADDRESSES", String.join(" ", addresses));
     all.put("SWARM_TASK_ID", context.task().id().toString());
@@ -121,23 +125,23 @@ final class Launch {
     all.replaceAll(
         (name, value) ->
             value.equals(context.env().getOrDefault(name, image.env().get(name)))
-                ? mapped(name, value, false)
+                ? mapped("its variable " + name, name, value, false)
                 : value);
     return all;
   }
 
   /**
-   * Rewrites an argument or a variable's value for a process of the task. Replaces the paths of
-   * secrets and mounts, host names, ports and placeholders.
+   * A text as a process of the task gets it.
    *
-   * @param before the name of the variable whose value the text is, or the preceding argument
-   * @param beside whether the text is for an auxiliary command, such as a health check
+   * @param origin what a message calls the text, such as {@code its variable PGHOST}
+   * @param before the name of its variable, or the argument before it
+   * @param beside whether it is for a further command, such as a health check
    */
-  private String mapped(String before, String text, boolean beside) {
+  private String mapped(String origin, String before, String text, boolean beside) {
     String local = withSecrets(text);
     boolean translated = beside || !extension.hasOwnNetwork();
     return extension.expand(
-        translated ? ports.translate(before, local, beside) : local, placeholders);
+        translated ? ports.translate(origin, before, local, beside) : local, placeholders);
   }
 
   private List<String> mapped(List<String> words, boolean beside) {
@@ -147,24 +151,42 @@ final class Launch {
             && (beside || !extension.hasOwnNetwork());
     MountedTexts texts = beside ? besideTexts : ownTexts;
     return IntStream.range(0, words.size())
-        .mapToObj(i -> mapped(i == 0 ? "" : words.get(i - 1), words.get(i), beside))
+        .mapToObj(
+            i ->
+                mapped(
+                    origin(words, i, beside), i == 0 ? "" : words.get(i - 1), words.get(i), beside))
         .map(word -> copies ? texts.withCopies(word) : word)
         .toList();
   }
 
-  /**
-   * Creates the translator for mounted scripts and configuration files. It does not expand
-   * placeholders, because {@code ${port}} in a script is a shell variable.
-   */
+  /** Names an argument by its position, because its value may be a secret. */
+  private String origin(List<String> words, int index, boolean beside) {
+    if (beside) {
+      return "argument " + index + " of its health check or of an exec command";
+    }
+    int inCommand = spec().args().size() - (words.size() - index);
+    return inCommand >= 0 ? "word " + (inCommand + 1) + " of its command" : "its entrypoint";
+  }
+
+  /** In a script, {@code ${port}} is a variable and no placeholder. */
   private MountedTexts mountedTexts(boolean beside) {
     return new MountedTexts(
         spec().mounts(),
         folder,
         workingDir(),
+        extension,
         text ->
-            Stream.of(ports.translate("", withSecrets(text), beside).split("(?<=\\$)(?=\\{)", -1))
+            Stream.of(
+                    ports
+                        .translate("a mounted file", "", withSecrets(ofSidecar(text)), beside)
+                        .split("(?<=\\$)(?=\\{)", -1))
                 .map(part -> extension.expand(part, placeholders))
                 .collect(Collectors.joining()));
+  }
+
+  private String ofSidecar(String text) {
+    String host = context.env().get(ComposeProject.NETWORK_HOST);
+    return host == null ? text : ComposeProject.withLocalhostAs(host, text);
   }
 
   private String withSecrets(String text) {
@@ -180,7 +202,7 @@ final class Launch {
    * Returns the addresses that the task's arguments and variables refer to. Port 0 stands for any
    * port.
    */
-  Set<InetSocketAddress> destinations() {
+  Map<InetSocketAddress, String> destinations() {
     return ports.given();
   }
 
@@ -281,7 +303,10 @@ final class Launch {
     if (terminal != null) {
       builder.environment().putIfAbsent("TERM", "xterm");
     }
-    spec.env().forEach((name, value) -> set(builder, name, mapped(name, value, true)));
+    spec.env()
+        .forEach(
+            (name, value) ->
+                set(builder, name, mapped("the exec variable " + name, name, value, true)));
     if (spec.workingDir() != null) {
       builder.directory(workingDir().resolve(spec.workingDir()).toFile());
     }

@@ -3,6 +3,7 @@ package io.swarm4j.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.Mount;
+import io.swarm4j.process.internal.TaskExtension;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -33,11 +34,17 @@ final class MountedTexts {
   private final List<String> sources = new ArrayList<>();
   private final Path folder;
   private final Path workingDir;
+  private final TaskExtension extension;
   private final UnaryOperator<String> translate;
   private final Map<Path, Path> copies = new HashMap<>();
 
   MountedTexts(
-      List<Mount> mounts, TaskFolder task, Path workingDir, UnaryOperator<String> translate) {
+      List<Mount> mounts,
+      TaskFolder task,
+      Path workingDir,
+      TaskExtension extension,
+      UnaryOperator<String> translate) {
+    this.extension = extension;
     for (Mount mount : mounts) {
       if (mount.type() == Mount.MountType.BIND) {
         sources.add(Objects.requireNonNull(mount.source()));
@@ -105,6 +112,6 @@ final class MountedTexts {
         Files.createSymbolicLink(own.resolve(other.getFileName()), other);
       }
     }
-    copies.put(file, copy);
+    copies.put(file, extension.plainPath(own).resolve(copy.getFileName()));
   }
 }

@@ -35,8 +35,9 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -155,6 +156,17 @@ final class ProcessContainer extends SteppedContainer {
   }
 
   private ContainerStatus launch() throws IOException {
+    try {
+      extension.starting();
+      return startProcess();
+    } finally {
+      if (process == null) {
+        extension.close(); // releases the task's files for its successor
+      }
+    }
+  }
+
+  private ContainerStatus startProcess() throws IOException {
     ProcessImages.Entry found = Objects.requireNonNull(image);
     Optional<TaskCgroup> group =
         runtime.limits(task().toString(), context.service().task().resources());
@@ -190,10 +202,12 @@ final class ProcessContainer extends SteppedContainer {
    * cannot resolve swarm names, so these are the addresses in its arguments and variables, and
    * those to which it is currently connected.
    */
-  private Set<InetSocketAddress> destinations(Launch plan, Process leader) {
-    Set<InetSocketAddress> all = new HashSet<>(plan.destinations());
+  private Map<InetSocketAddress, String> destinations(Launch plan, Process leader) {
+    Map<InetSocketAddress, String> all =
+        new HashMap<>(extension.isServerOnly() ? Map.of() : plan.destinations());
     if (leader.isAlive()) {
-      all.addAll(ListeningSockets.calledBy(ProcFs.sockets(runtime.tree().members(leader, mark))));
+      ListeningSockets.calledBy(ProcFs.sockets(runtime.tree().members(leader, mark)))
+          .forEach(peer -> all.putIfAbsent(peer, "it has an open connection to that task"));
     }
     return all;
   }

@@ -4,7 +4,8 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,17 +28,23 @@ public interface Relays {
   void covers(TaskId task);
 
   /**
-   * Declares that a task's traffic bypasses the relays, but that the runtime knows its possible
-   * destinations.
+   * Declares that a task's traffic passes no relay, but that its runtime knows where it can go.
    *
-   * @param destinations supplies the addresses that the task was configured with or is connected
-   *     to, where port 0 means any port. The supplier may block while the task is running
+   * @param destinations those that the task was given or is connected to, with port 0 for any, each
+   *     with the reason why it counts; blocks while the task runs
    */
-  void calls(TaskId task, Supplier<Set<InetSocketAddress>> destinations);
+  void calls(TaskId task, Supplier<Map<InetSocketAddress, String>> destinations);
 
   /**
-   * Records that a task in this JVM has resolved the plain address of a peer. Unless the task also
-   * requests relays, its traffic to that peer bypasses them.
+   * Declares that the runtime can erase the files of a task.
+   *
+   * @param eraseAtEnd tells the runtime whether to erase them once the task's processes have ended
+   */
+  void hasDisk(TaskId task, Consumer<Boolean> eraseAtEnd);
+
+  /**
+   * Notes that code in this JVM has got the bare address of a peer. Unless it asks for relays, too,
+   * its traffic passes none.
    */
   void resolved(TaskId task);
 

@@ -8,7 +8,9 @@ import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,43 +69,65 @@ final class Coverage {
       return Optional.empty();
     }
     String text = "cannot reach the traffic of task " + task.peer().slot();
-    Set<InetSocketAddress> destinations = tasks.destinations(task);
-    return destinations == null
-        ? Optional.of(text + ": " + why)
-        : missed(rules, task.peer(), destinations, view)
-            .map(
-                other ->
-                    text + " to " + (other.isTask() ? other.slot() : other.node()) + ": " + why);
+    Map<InetSocketAddress, String> destinations = tasks.destinations(task);
+    if (destinations == null) {
+      return Optional.of(text + ": " + why);
+    }
+    Map<Peer, String> callable = callable(rules, task.peer(), destinations, view);
+    return callable.keySet().stream()
+        .filter(other -> apply(rules, task.peer(), other))
+        .findFirst()
+        .map(other -> text + " to " + other.slot() + " (" + callable.get(other) + "): " + why);
+  }
+
+  /**
+   * Checks whether rules can affect a connection of the application, which reaches only the
+   * services that publish a port.
+   */
+  boolean reachesApplication(List<Rule> rules) {
+    View view = views.get();
+    List<Peer> published = new ArrayList<>();
+    for (Service service : view.services()) {
+      if (!service.endpoint().ports().isEmpty()) {
+        published.add(new Peer("", service.qualifiedName(), "")); // its tasks may start later
+        peersOf(service.qualifiedName()).forEach(published::add);
+      }
+    }
+    Peer application = Peer.ofApplication("");
+    return published.stream().anyMatch(task -> apply(rules, application, task));
   }
 
   private boolean concerns(List<Rule> rules, Peer task, View view) {
     return Stream.concat(peers(), nodes(view)).anyMatch(other -> apply(rules, task, other));
   }
 
-  /**
-   * Returns a peer that the rules should affect but that the task can call without passing through
-   * a relay. The other tasks of the same service are always candidates, because replicas may learn
-   * each other's addresses.
-   */
-  private Optional<Peer> missed(
-      List<Rule> rules, Peer task, Set<InetSocketAddress> destinations, View view) {
-    List<Peer> missed = new ArrayList<>(peersOf(task.service()).toList());
-    for (InetSocketAddress destination : destinations) {
-      LocalTask called = tasks.at(Ip.of(destination.getAddress()));
-      if (called != null) {
-        missed.add(called.peer());
-      }
-      for (Service service : view.services()) {
-        if (called == null && isBalancedAt(service, destination)) {
-          // Traffic through the load balancer does pass through relays, but they see this caller as
-          // a node. It escapes only those rules that treat the task differently from a node.
-          peersOf(service.qualifiedName())
-              .filter(backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))
-              .forEach(missed::add);
-        }
-      }
-    }
-    return missed.stream().filter(other -> apply(rules, task, other)).findFirst();
+  /** Returns the tasks that a task can call without passing a relay, each with the reason. */
+  private Map<Peer, String> callable(
+      List<Rule> rules, Peer task, Map<InetSocketAddress, String> destinations, View view) {
+    Map<Peer, String> callable = new LinkedHashMap<>();
+    peersOf(task.service())
+        .filter(peer -> !peer.slot().equals(task.slot()))
+        .forEach(peer -> callable.put(peer, "they belong to one service"));
+    destinations.forEach(
+        (destination, reason) -> {
+          LocalTask called = tasks.at(Ip.of(destination.getAddress()));
+          if (called != null) {
+            callable.putIfAbsent(called.peer(), reason);
+            return;
+          }
+          for (Service service : view.services()) {
+            if (isBalancedAt(service, destination)) {
+              // Traffic through the load balancer does pass through relays, but they see this
+              // caller as
+              // a node. It escapes only those rules that treat the task differently from a node.
+              peersOf(service.qualifiedName())
+                  .filter(
+                      backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))
+                  .forEach(backend -> callable.putIfAbsent(backend, reason));
+            }
+          }
+        });
+    return callable;
   }
 
   private static boolean isBalancedAt(Service service, InetSocketAddress destination) {

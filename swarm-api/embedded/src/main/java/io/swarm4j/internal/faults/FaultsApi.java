@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,7 @@ final class FaultsApi implements Faults {
   private final TaskSignals signals;
   private final List<InForce> inForce = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
   private boolean closed;
 
   FaultsApi(Waiting waiting, Supplier<View> views, Settling settling, BooleanSupplier hasRelays) {
@@ -85,6 +88,7 @@ final class FaultsApi implements Faults {
         .that(Collections.disjoint(one, other), "others", others, "no name of the first group")
         .orThrow();
     return onNetwork(
+        Stream.concat(one.stream(), other.stream()).toList(),
         "partition of " + one + " from " + other,
         bothWays(anyOf(one), anyOf(other), Effect.SILENCE, 0));
   }
@@ -113,30 +117,31 @@ final class FaultsApi implements Faults {
   @Override
   public Active isolation(String name) {
     Side side = side(name);
-    return onNetwork("isolation of " + side, bothWays(side, side.negate(), Effect.SILENCE, 0));
+    return onNetwork(
+        List.of(side), "isolation of " + side, bothWays(side, side.negate(), Effect.SILENCE, 0));
   }
 
   @Override
   public Active cut(String from, String to) {
     Side source = side(from);
     Side target = side(to);
-    return oneWay("cut from " + source + " to " + target, source, target);
+    return oneWay(List.of(source, target), "cut from " + source + " to " + target, source, target);
   }
 
   @Override
   public Active muteness(String name) {
     Side side = side(name);
-    return oneWay("muteness of " + side, side, side.negate());
+    return oneWay(List.of(side), "muteness of " + side, side, side.negate());
   }
 
   @Override
   public Active deafness(String name) {
     Side side = side(name);
-    return oneWay("deafness of " + side, side.negate(), side);
+    return oneWay(List.of(side), "deafness of " + side, side.negate(), side);
   }
 
-  private Active oneWay(String text, Predicate<Peer> from, Predicate<Peer> to) {
-    return onNetwork(text, List.of(Rule.silence(direction(from, to))));
+  private Active oneWay(List<Side> named, String text, Predicate<Peer> from, Predicate<Peer> to) {
+    return onNetwork(named, text, List.of(Rule.silence(direction(from, to))));
   }
 
   @Override
@@ -144,8 +149,16 @@ final class FaultsApi implements Faults {
     return new Between(side(one), side(other));
   }
 
-  private synchronized Active onNetwork(String text, List<Rule> added) {
+  private synchronized Active onNetwork(List<Side> named, String text, List<Rule> added) {
     requireOpen();
+    if (named.size() <= 2
+        && named.stream().anyMatch(side -> side.kind() == Side.Kind.APPLICATION)
+        && !coverage.reachesApplication(added)) {
+      throw new ConflictException(
+          text
+              + " is refused, because it cannot affect a connection: the application reaches only"
+              + " published ports, so publish a port of the other side");
+    }
     coverage
         .gap(added)
         .ifPresent(
@@ -179,6 +192,10 @@ final class FaultsApi implements Faults {
    * @throws ConflictException if a service or slot has no started task; a node may have none
    */
   private List<LocalTask> started(Side side, String fault) {
+    if (side.kind() == Side.Kind.APPLICATION) {
+      throw new ConflictException(
+          fault + " is refused, because only network faults reach the application");
+    }
     View view = views.get();
     List<LocalTask> found = new ArrayList<>();
     for (LocalTask task : tasks.live()) {
@@ -217,6 +234,38 @@ final class FaultsApi implements Faults {
     note(text);
     victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
     return () -> {};
+  }
+
+  @Override
+  public synchronized void loseDisk(String name) {
+    requireOpen();
+    Side side = side(name);
+    Check.of("Faults.loseDisk")
+        .that(side.kind() != Side.Kind.NODE, "name", name, "a service or a slot")
+        .orThrow();
+    String text = "disk loss of " + side;
+    List<LocalTask> victims = started(side, text);
+    List<Consumer<Boolean>> disks = new ArrayList<>();
+    for (LocalTask task : victims) {
+      Consumer<Boolean> disk = tasks.disk(task);
+      if (disk == null) {
+        throw new ConflictException(
+            text
+                + " is refused, because task "
+                + task.peer().slot()
+                + " is not a program; only the files of programs can be erased");
+      }
+      disks.add(disk);
+    }
+    disks.forEach(disk -> disk.accept(true));
+    try {
+      signals.kill(text, victims);
+    } catch (ConflictException refused) {
+      disks.forEach(disk -> disk.accept(false));
+      throw refused;
+    }
+    note(text);
+    victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
   }
 
   @Override
@@ -306,6 +355,11 @@ final class FaultsApi implements Faults {
     return List.copyOf(timeline);
   }
 
+  @Override
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
   private void note(String text) {
     LOG.info("fault: {}", text);
     timeline.add(new Event(waiting.time().now(), text));
@@ -365,6 +419,18 @@ final class FaultsApi implements Faults {
       return this;
     }
 
+    /** This is no error, because a test may check that a program makes no call. */
+    private void warnIfWithoutEffect() {
+      if (target == Target.NETWORK && added.stream().noneMatch(Rule::wasApplied)) {
+        String warning =
+            text
+                + " has affected no connection; if the test's own connections were meant, name"
+                + " Faults.APPLICATION as one side";
+        LOG.warn("{}", warning);
+        warnings.add(warning);
+      }
+    }
+
     void noteIfMissed(LocalTask task) {
       if (target == Target.NETWORK) {
         coverage.gap(added, task).ifPresent(why -> missed = why);
@@ -381,6 +447,7 @@ final class FaultsApi implements Faults {
         rules.remove(added);
         undo.run();
         note("ends: " + text);
+        warnIfWithoutEffect();
         if (stopped != null && inForce.stream().noneMatch(other -> stopped.equals(other.stopped))) {
           restart(stopped);
         }
@@ -407,7 +474,9 @@ final class FaultsApi implements Faults {
 
     private Active inject(String what, Effect effect, long amount) {
       return onNetwork(
-          what + " between " + one + " and " + other, bothWays(one, other, effect, amount));
+          List.of(one, other),
+          what + " between " + one + " and " + other,
+          bothWays(one, other, effect, amount));
     }
 
     @Override

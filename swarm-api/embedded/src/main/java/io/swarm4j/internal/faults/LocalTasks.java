@@ -32,8 +32,9 @@ final class LocalTasks {
   private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> relayed = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> resolving = ConcurrentHashMap.newKeySet();
-  private final Map<TaskId, Supplier<Set<InetSocketAddress>>> destinations =
+  private final Map<TaskId, Supplier<Map<InetSocketAddress, String>>> destinations =
       new ConcurrentHashMap<>();
+  private final Map<TaskId, Consumer<Boolean>> disks = new ConcurrentHashMap<>();
   private final List<Consumer<LocalTask>> onEnd = new CopyOnWriteArrayList<>();
 
   record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
@@ -53,6 +54,7 @@ final class LocalTasks {
     if (live.remove(task.id(), task)) {
       List.of(covered, relayed, resolving).forEach(set -> set.remove(task.id()));
       destinations.remove(task.id());
+      disks.remove(task.id());
     }
   }
 
@@ -81,7 +83,7 @@ final class LocalTasks {
     covered.add(id);
   }
 
-  void calls(TaskId id, Supplier<Set<InetSocketAddress>> known) {
+  void calls(TaskId id, Supplier<Map<InetSocketAddress, String>> known) {
     destinations.put(id, known);
   }
 
@@ -89,9 +91,18 @@ final class LocalTasks {
    * Returns the addresses to which the task may connect without a relay, or null if it may connect
    * to any address. This method may block.
    */
-  @Nullable Set<InetSocketAddress> destinations(LocalTask task) {
-    Supplier<Set<InetSocketAddress>> known = destinations.get(task.id());
+  @Nullable Map<InetSocketAddress, String> destinations(LocalTask task) {
+    Supplier<Map<InetSocketAddress, String>> known = destinations.get(task.id());
     return known == null ? null : known.get();
+  }
+
+  void hasDisk(TaskId id, Consumer<Boolean> eraseAtEnd) {
+    disks.put(id, eraseAtEnd);
+  }
+
+  /** Returns the switch that erases a task's files at its end, or null if its runtime has none. */
+  @Nullable Consumer<Boolean> disk(LocalTask task) {
+    return disks.get(task.id());
   }
 
   void relayed(TaskId id) {

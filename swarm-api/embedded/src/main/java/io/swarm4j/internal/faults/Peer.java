@@ -1,5 +1,7 @@
 package io.swarm4j.internal.faults;
 
+import io.swarm4j.Faults;
+
 /**
  * An endpoint of network traffic for the purpose of fault injection: either a task or a node
  * itself.
@@ -13,6 +15,14 @@ record Peer(String node, String service, String slot) {
   /** Returns the peer that represents a node's agent, manager and published ports. */
   static Peer ofNode(String node) {
     return new Peer(node, "", "");
+  }
+
+  /**
+   * Returns a client outside of the swarm, such as the test. It enters through a node, so faults of
+   * that node apply to it as well.
+   */
+  static Peer ofApplication(String node) {
+    return new Peer(node, "", Faults.APPLICATION);
   }
 
   boolean isTask() {

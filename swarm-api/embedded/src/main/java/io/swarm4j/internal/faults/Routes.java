@@ -102,12 +102,23 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
         node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
   }
 
-  /**
-   * Returns the node through which an external client has reached the given load balancer address.
-   * If the address does not belong to a node, this is the running node that {@link
-   * io.swarm4j.Services#uri} would choose.
-   */
-  Peer entrance(InetAddress frontend) {
+  /** Returns the peer that has called a balancer's address without passing a relay. */
+  Peer client(InetSocketAddress frontend) {
+    Peer node = entrance(frontend.getAddress());
+    Ip address = Ip.of(frontend.getAddress());
+    List<Service> services = views.get().services();
+    boolean published =
+        services.stream()
+                .flatMap(service -> service.endpoint().virtualIps().stream())
+                .noneMatch(vip -> vip.address().equals(address))
+            && services.stream()
+                .flatMap(service -> service.endpoint().ports().stream())
+                .anyMatch(port -> port.published() == frontend.getPort());
+    return published ? Peer.ofApplication(node.node()) : node;
+  }
+
+  /** The node through which a client from outside has come to a balancer's address. */
+  private Peer entrance(InetAddress frontend) {
     View view = views.get();
     Peer own = ports == null ? nodeAt(view, Ip.of(frontend)) : null;
     return own != null

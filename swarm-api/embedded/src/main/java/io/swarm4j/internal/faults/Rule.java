@@ -26,6 +26,8 @@ final class Rule {
    */
   private Instant freeAt = Instant.EPOCH;
 
+  private volatile boolean applied;
+
   enum Effect {
     SILENCE,
     RESET,
@@ -47,6 +49,21 @@ final class Rule {
 
   boolean matches(Peer from, Peer to) {
     return direction.test(from, to);
+  }
+
+  /**
+   * Like {@link #matches}, but for traffic that really flows, so that the rule counts as applied.
+   */
+  boolean applies(Peer from, Peer to) {
+    boolean matches = matches(from, to);
+    if (matches && !applied) {
+      applied = true;
+    }
+    return matches;
+  }
+
+  boolean wasApplied() {
+    return applied;
   }
 
   Effect effect() {

@@ -38,7 +38,7 @@ final class Rules {
   List<Rule> matching(Effect effect, Peer from, Peer to) {
     return rules.isEmpty()
         ? List.of()
-        : rules.stream().filter(rule -> rule.effect() == effect && rule.matches(from, to)).toList();
+        : rules.stream().filter(rule -> rule.effect() == effect && rule.applies(from, to)).toList();
   }
 
   /** Returns whether data can travel from {@code from} to {@code to}. */

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.faults;
 
+import io.swarm4j.Faults;
 import io.swarm4j.internal.ServiceNames;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -21,7 +22,8 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
   enum Kind {
     NODE,
     SERVICE,
-    SLOT
+    SLOT,
+    APPLICATION
   }
 
   /**
@@ -32,6 +34,9 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
    * @throws ConflictException if the name is ambiguous
    */
   static Side named(View view, String name) {
+    if (name.equals(Faults.APPLICATION)) {
+      return new Side(Kind.APPLICATION, name);
+    }
     List<Side> found = new ArrayList<>();
     if (!name.startsWith(SERVICE)) {
       String host = name.startsWith(NODE) ? name.substring(NODE.length()) : name;
@@ -108,7 +113,7 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
         switch (kind) {
           case NODE -> peer.node();
           case SERVICE -> peer.service();
-          case SLOT -> peer.slot();
+          case SLOT, APPLICATION -> peer.slot();
         });
   }
 

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -181,10 +181,7 @@ final class TaskRelays implements BackendRelays {
               }
               result.complete(Optional.ofNullable(caller).map(Callers.Caller::route));
             });
-    Peer from =
-        front
-            .map(Route::behindBalancer)
-            .orElseGet(() -> routes.entrance(choice.frontend().getAddress()));
+    Peer from = front.map(Route::behindBalancer).orElseGet(() -> routes.client(choice.frontend()));
     return new Route(from, backend, Route.Kind.DIRECT, null, null, choice.address());
   }
 
@@ -201,8 +198,13 @@ final class TaskRelays implements BackendRelays {
     }
 
     @Override
-    public void calls(TaskId task, Supplier<Set<InetSocketAddress>> destinations) {
+    public void calls(TaskId task, Supplier<Map<InetSocketAddress, String>> destinations) {
       tasks.calls(task, destinations);
+    }
+
+    @Override
+    public void hasDisk(TaskId task, Consumer<Boolean> eraseAtEnd) {
+      tasks.hasDisk(task, eraseAtEnd);
     }
 
     @Override

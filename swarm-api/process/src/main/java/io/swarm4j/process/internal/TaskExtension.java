@@ -2,6 +2,7 @@ package io.swarm4j.process.internal;
 
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.model.Reason;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -46,9 +47,22 @@ public interface TaskExtension extends AutoCloseable {
   }
 
   /**
-   * Adds or changes the environment variables that all of the task's processes get. This is called
-   * before placeholders in the values are expanded.
+   * Acquires the task's files, right before its command is built. The task's predecessor can still
+   * be running until then.
    */
+  default void starting() throws IOException {}
+
+  /** Returns a path to the same file that needs no quotes in a shell's command line. */
+  default Path plainPath(Path file) throws IOException {
+    return file;
+  }
+
+  /** Returns whether the task does not call the hosts in its arguments and variables. */
+  default boolean isServerOnly() {
+    return false;
+  }
+
+  /** Completes the variables of all the task's processes, before they are expanded. */
   default void prepare(Map<String, String> env) {}
 
   /** Maps the absolute path of the task's working directory to a path on this machine. */

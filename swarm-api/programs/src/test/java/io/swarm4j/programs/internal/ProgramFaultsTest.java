@@ -144,7 +144,10 @@ class ProgramFaultsTest {
     assertThatThrownBy(() -> faults.between("native", "server").partition())
         .isInstanceOf(ConflictException.class)
         .hasMessageContainingAll(
-            "task s_native.1 to s_server.1", "native program", "serverOnly(\"s_native\")");
+            "task s_native.1 to s_server.1",
+            "its variable SERVER names server",
+            "native program",
+            "serverOnly(\"s_native\")");
     faults.between("native", "client").partition().close();
     faults.isolation("client").close();
     // This is allowed, because the traffic passes through the balancer.
