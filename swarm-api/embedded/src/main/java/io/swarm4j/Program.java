@@ -1,16 +1,21 @@
 package io.swarm4j;
 
+import io.swarm4j.agent.ImageNames;
+import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.internal.ProgramSpec.Kind;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.NotFoundException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,12 +113,32 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program with default arguments, which apply to services that specify no
-   * arguments.
+   * Returns the program that a {@link StandIn} supplies for an image. Use it for an image that is
+   * derived from a supported one:
    *
-   * @param args the default arguments
-   * @return the modified copy
+   * <pre>{@code
+   * builder.image("pgvector/pgvector:pg16", Program.standIn("postgres:16"));
+   * }</pre>
+   *
+   * <p>If the server is not installed, the tasks fail with a message that says how to install it.
+   *
+   * @throws io.swarm4j.model.NotFoundException if no stand-in on the class path knows the image
+   * @since 0.5.0
    */
+  public static Program standIn(String image) {
+    ContainerSpec.of(image); // refuses a malformed name
+    return ProgramImages.standIn(ImageNames.normalized(image))
+        .map(Program::new)
+        .orElseThrow(
+            () ->
+                new NotFoundException(
+                    "no stand-in knows the image "
+                        + image
+                        + "; add the dependency io.swarm4j:swarm-images, and name an image that it"
+                        + " supports, such as postgres"));
+  }
+
+  /** With the arguments for services that give none. */
   public Program withArgs(String... args) {
     return new Program(spec.withArgs(List.of(args)));
   }
@@ -180,13 +205,72 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program with a different stop signal, which applies to services that
-   * specify none. The default is {@code SIGTERM}.
+   * Returns this program with one more folder in which it keeps data, like {@code VOLUME} in a
+   * Dockerfile. By default, a program has no data folder.
    *
-   * @param signal the name of the signal that asks the program to exit, such as {@code SIGINT}
-   * @return the modified copy
-   * @throws io.swarm4j.model.InvalidSpecException if the signal is invalid
+   * <p>The path is replaced by a real folder in the program's arguments and variables. That folder
+   * is inside the service's mount if a mount covers the path, and an anonymous volume otherwise. In
+   * a file with Compose's meaning, the anonymous volume survives restarts and updates, and a task
+   * is killed before its successor starts in the same folder.
+   *
+   * @param path the absolute path that the folder has in the image, such as {@code /data}
+   * @throws io.swarm4j.model.InvalidSpecException if the path is not absolute and normalized
+   * @since 0.5.0
    */
+  public Program withDataFolder(String path) {
+    Check.of("Program")
+        .that(
+            path.matches("(/(?!\\.\\.?(/|$))[^/\\s]+)+"),
+            "dataFolder",
+            path,
+            "an absolute path such as /var/lib/data")
+        .orThrow();
+    return new Program(
+        spec.withDataFolders(
+            Stream.concat(spec.dataFolders().stream(), Stream.of(path)).distinct().toList()));
+  }
+
+  /**
+   * Returns this program with a declaration of whether it only accepts connections, as a database
+   * does. The default is false.
+   *
+   * <p>A network {@linkplain Faults fault} is refused if a native program could cross it. For a
+   * program that only accepts connections, the hosts and ports in its arguments and variables are
+   * no reason for that. A connection that the program has opened all the same still is.
+   *
+   * @since 0.5.0
+   */
+  public Program withServerOnly(boolean serverOnly) {
+    return new Program(spec.withServerOnly(serverOnly));
+  }
+
+  /**
+   * Returns this program with a function that adapts it to each service, as the entrypoint of an
+   * image does. The function is called before a task starts, with this program and the variables of
+   * the service. It can change ports, options and commands, and add variables:
+   *
+   * <pre>{@code
+   * server.withAdaptation(
+   *     (program, env) -> program.withPorts(Integer.parseInt(env.getOrDefault("PORT", "8080"))));
+   * }</pre>
+   *
+   * <p>The function must be thread-safe. If it throws an exception, the task fails.
+   *
+   * @since 0.5.0
+   */
+  public Program withAdaptation(BiFunction<Program, Map<String, String>, Program> adaptation) {
+    return new Program(spec.withAdaptation(new Adapter(Objects.requireNonNull(adaptation))));
+  }
+
+  private record Adapter(BiFunction<Program, Map<String, String>, Program> function)
+      implements ProgramSpec.Adaptation {
+    @Override
+    public ProgramSpec apply(ProgramSpec program, Map<String, String> variables) {
+      return function.apply(new Program(program), variables).spec;
+    }
+  }
+
+  /** With the signal that asks it to end, for services that name none; by default SIGTERM. */
   public Program withStopSignal(String signal) {
     ContainerSpec.of("program").withStopSignal(signal); // This call only validates the signal.
     return new Program(spec.withStopSignal(signal));

@@ -1,5 +1,8 @@
 package io.swarm4j;
 
+import io.swarm4j.internal.InstalledPrograms;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,4 +28,39 @@ public interface StandIn {
    *     how to install the program
    */
   Optional<Program> programFor(String repository, String tag);
+
+  /**
+   * Finds an installed program, first in the given folders and then on this JVM's {@code PATH}.
+   *
+   * @param name the name of the executable file, such as {@code memcached}
+   * @param folders folders in which packages install the program; they need not exist
+   * @return the first executable file of that name, or empty if there is none
+   * @since 0.5.0
+   */
+  static Optional<Path> find(String name, List<Path> folders) {
+    return InstalledPrograms.find(name, folders);
+  }
+
+  /**
+   * Returns the first version number, such as {@code 1.6.18}, that a program prints for {@code
+   * --version}. The result is cached.
+   *
+   * @throws io.swarm4j.model.UnavailableException if the program cannot be run or prints no version
+   * @since 0.5.0
+   */
+  static String versionOf(Path program) {
+    return InstalledPrograms.versionOf(program);
+  }
+
+  /**
+   * Logs, once per JVM, which program stands in for an image. The entry is a warning if the tag
+   * names another major version.
+   *
+   * @return the logged sentence, such as {@code PostgreSQL 15.8 stands in for postgres:16}, which
+   *     the program can print as the first line of a task's log
+   * @since 0.5.0
+   */
+  static String announce(String product, String version, String repository, String tag) {
+    return InstalledPrograms.announce(product, version, repository, tag);
+  }
 }

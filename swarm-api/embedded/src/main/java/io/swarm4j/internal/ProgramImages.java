@@ -11,6 +11,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ComposeProject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * use for them. This class is not thread-safe.
  */
 public final class ProgramImages {
+  private static final Pattern MIRROR =
+      Pattern.compile("^(.*/library/|[^/]*[.:][^/]*/(.*/)?(?=[^/]+/[^/]+$))");
+
   private final Map<String, ProgramSpec> programs = new TreeMap<>();
   private final Set<String> forStandIns = new TreeSet<>();
 
@@ -116,7 +121,7 @@ public final class ProgramImages {
     List<String> found = new ArrayList<>();
     images.forEach(
         (service, image) -> {
-          if (service.equals(stack.name() + "_" + name)
+          if (service.equals(stack.name() + "_" + ComposeProject.serviceName(name))
               || own.equals(ImageNames.repository(image) + ":latest")) {
             found.add(image);
           }
@@ -127,12 +132,22 @@ public final class ProgramImages {
     return found;
   }
 
-  private static Optional<ProgramSpec> standIn(String image) {
+  /**
+   * Returns the program of the first stand-in that knows a normalized image, under its own name or
+   * under the name that it has without the host and folders of a registry mirror.
+   */
+  public static Optional<ProgramSpec> standIn(String image) {
     String repository = ImageNames.repository(image);
+    String tag = image.substring(repository.length() + 1);
+    String mirrored = MIRROR.matcher(repository).replaceFirst("");
+    return standIn(repository, tag)
+        .or(() -> mirrored.equals(repository) ? Optional.empty() : standIn(mirrored, tag));
+  }
+
+  private static Optional<ProgramSpec> standIn(String repository, String tag) {
     for (StandIn standIn : ServiceLoader.load(StandIn.class)) {
       try {
-        Optional<Program> found =
-            standIn.programFor(repository, image.substring(repository.length() + 1));
+        Optional<Program> found = standIn.programFor(repository, tag);
         if (found.isPresent()) {
           return found.map(Program::spec);
         }

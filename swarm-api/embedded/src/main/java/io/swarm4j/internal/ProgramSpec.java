@@ -7,15 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The immutable settings of a {@link io.swarm4j.Program}.
+ * What a {@link io.swarm4j.Program} says.
  *
- * @param words the path of the jar, the name of the main class, or the command with its first
- *     arguments, depending on {@code kind}
- * @param loader the class loader that supplies the class path of a main class if {@code classPath}
- *     is empty
- * @param javaHome the Java installation to use, or null for that of this JVM
- * @param commands additional commands that the image provides, keyed by name or absolute path
- * @param missing the reason why the program cannot run, or null if it can run
+ * @param words the jar, the main class, or the command with its first arguments
+ * @param loader whose class path a main class has, unless {@code classPath} has entries
+ * @param javaHome null for that of this JVM
+ * @param commands the further commands of the image, by name or absolute path
+ * @param missing why it cannot run at all; null if it can
+ * @param dataFolders the paths in the image at which the program keeps its data
+ * @param serverOnly whether the program accepts connections but opens none
+ * @param adaptation adapts the program to the variables of a service, or null
  */
 @RecordBuilder
 public record ProgramSpec(
@@ -31,7 +32,10 @@ public record ProgramSpec(
     boolean externalNames,
     Map<String, ProgramSpec> commands,
     @Nullable String stopSignal,
-    @Nullable String missing)
+    @Nullable String missing,
+    List<String> dataFolders,
+    boolean serverOnly,
+    @Nullable Adaptation adaptation)
     implements ProgramSpecBuilder.With {
 
   /** Specifies whether the program is an executable jar, a main class or a command. */
@@ -50,6 +54,17 @@ public record ProgramSpec(
   public static ProgramSpec of(Kind kind, List<String> words, @Nullable ClassLoader loader) {
     return new ProgramSpec(
         kind, words, loader, List.of(), null, List.of(), List.of(), Map.of(), List.of(), false,
-        Map.of(), null, null);
+        Map.of(), null, null, List.of(), false, null);
+  }
+
+  /** Returns the program that runs for a service with these variables. */
+  public ProgramSpec adaptedTo(Map<String, String> variables) {
+    return adaptation == null ? this : adaptation.apply(this, variables);
+  }
+
+  /** See {@link io.swarm4j.Program#withAdaptation}. */
+  public interface Adaptation {
+    /** Returns the program for a service with these variables. */
+    ProgramSpec apply(ProgramSpec program, Map<String, String> variables);
   }
 }

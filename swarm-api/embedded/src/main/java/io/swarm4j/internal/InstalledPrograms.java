@@ -1,0 +1,80 @@
+package io.swarm4j.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.model.UnavailableException;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements the static methods of {@link io.swarm4j.StandIn}. Thread-safe. */
+public final class InstalledPrograms {
+  private static final Logger LOG = LoggerFactory.getLogger(InstalledPrograms.class);
+  private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
+  private static final Map<Path, String> VERSIONS = new ConcurrentHashMap<>();
+  private static final Set<String> ANNOUNCED = ConcurrentHashMap.newKeySet();
+
+  private InstalledPrograms() {}
+
+  /** See {@link io.swarm4j.StandIn#find}. */
+  public static Optional<Path> find(String name, List<Path> folders) {
+    Stream<Path> searchPath =
+        Stream.of(Objects.toString(System.getenv("PATH"), "").split(File.pathSeparator))
+            .filter(folder -> !folder.isEmpty())
+            .map(Path::of);
+    return Stream.concat(folders.stream(), searchPath)
+        .map(folder -> folder.toAbsolutePath().resolve(name))
+        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+        .findFirst();
+  }
+
+  /** See {@link io.swarm4j.StandIn#versionOf}. */
+  public static String versionOf(Path program) {
+    return VERSIONS.computeIfAbsent(program, InstalledPrograms::askVersion);
+  }
+
+  private static String askVersion(Path program) {
+    ProcessBuilder command = new ProcessBuilder("" + program, "--version");
+    try (InputStream output = command.redirectErrorStream(true).start().getInputStream()) {
+      String text = new String(output.readAllBytes(), UTF_8).strip();
+      Matcher number = VERSION.matcher(text.replace(program.toString(), ""));
+      if (!number.find()) {
+        throw new UnavailableException(
+            program + " --version prints \"" + text + "\": install the program again");
+      }
+      return number.group();
+    } catch (IOException failure) {
+      throw new UnavailableException(program + " cannot be run: " + failure.getMessage(), failure);
+    }
+  }
+
+  /** See {@link io.swarm4j.StandIn#announce}. */
+  public static String announce(String product, String version, String repository, String tag) {
+    String sentence = product + " " + version + " stands in for " + repository + ":" + tag;
+    if (ANNOUNCED.add(sentence)) {
+      if (major(tag).isEmpty() || major(tag).equals(major(version))) {
+        LOG.info("{}", sentence);
+      } else {
+        LOG.warn("{}, which names another major version", sentence);
+      }
+    }
+    return sentence;
+  }
+
+  private static String major(String version) {
+    return version.replaceFirst("\\D.*", "");
+  }
+}
