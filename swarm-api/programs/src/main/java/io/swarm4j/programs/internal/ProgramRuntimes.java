@@ -48,7 +48,9 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   /** The networks of the running programs of all nodes, keyed by each of their addresses. */
   private final Map<Ip, TaskNetwork> peers = new ConcurrentHashMap<>();
 
+  private final MountPoints mountPoints = new MountPoints();
   private @Nullable Path temporary;
+  private @Nullable SlotDisks disks;
 
   /**
    * The folder of the first node. Services with Docker Compose semantics keep their volumes there
@@ -57,7 +59,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private @Nullable Path first;
 
   ProgramRuntimes(Map<String, ProgramSpec> programs, @Nullable Path directory) {
-    this.programs = programs;
+    this.programs = Netcat.addedTo(programs);
     this.directory = directory;
   }
 
@@ -77,6 +79,13 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private synchronized Path first(Path folder) {
     first = Objects.requireNonNullElse(first, folder.toAbsolutePath());
     return first;
+  }
+
+  private synchronized SlotDisks disks() {
+    if (disks == null) {
+      disks = new SlotDisks(root().toAbsolutePath().resolve("slots"));
+    }
+    return disks;
   }
 
   private synchronized Path root() {
@@ -136,7 +145,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     OfNode(Time time, List<Path> folders, Path first) {
       this.folders = folders;
       this.first = first;
-      this.host = new ProgramHost(time, new Guard(), new ShortPaths(), peers);
+      this.host = new ProgramHost(time, new Guard(), new ShortPaths(), peers, disks(), mountPoints);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.swarm4j.programs.internal;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.model.Reason;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -76,7 +78,9 @@ final class ProgramTask implements TaskExtension {
   private final ProgramHost host;
   private final Time time;
   private final Invocation invocation;
-  private final TaskPaths paths;
+  private final Path folder;
+  private final List<String> dataFolders;
+  private final Map<String, String> variables;
   private final ImageCommands commands;
   private final Path temporary;
   private final List<String> jvmOptions;
@@ -99,6 +103,11 @@ final class ProgramTask implements TaskExtension {
   private final Redactor redactor;
   private final LastLines lastLines = new LastLines();
   private volatile Consumer<Reason> progress = reason -> {};
+  private volatile SlotDisks.@Nullable Disk disk;
+  private volatile @Nullable ProgramFiles files;
+  private volatile @Nullable TaskPaths paths;
+  private volatile boolean evicted;
+  private volatile boolean losesDisk;
   private volatile @Nullable Process leader;
   private volatile @Nullable String verdict;
   private volatile boolean listened;
@@ -112,8 +121,9 @@ final class ProgramTask implements TaskExtension {
    *
    * @throws TaskFailure if the program is not installed or cannot be run
    */
-  ProgramTask(TaskContext context, ProgramSpec image, Path folder, ProgramHost host)
+  ProgramTask(TaskContext context, ProgramSpec registered, Path folder, ProgramHost host)
       throws IOException {
+    ProgramSpec image = adapted(registered, context);
     if (image.missing() != null) {
       String name = context.service().task().container().image();
       throw new TaskFailure(new Reason.Image(name, image.missing()), image.missing());
@@ -123,7 +133,14 @@ final class ProgramTask implements TaskExtension {
     this.time = host.time();
     this.invocation = Invocation.of(image, context.service());
     this.redactor = redactor(context, invocation.program());
-    this.paths = new TaskPaths(context, folder);
+    this.folder = folder;
+    this.dataFolders =
+        Stream.concat(image.dataFolders().stream(), invocation.program().dataFolders().stream())
+            .distinct()
+            .toList();
+    this.variables = new HashMap<>(image.env());
+    variables.putAll(invocation.program().env());
+    variables.keySet().removeAll(context.service().task().container().hiddenEnv());
     this.commands = new ImageCommands(image.commands(), folder);
     this.temporary = host.shortPaths().of(Folders.createPrivate(folder.resolve("tmp")));
     try {
@@ -152,6 +169,14 @@ final class ProgramTask implements TaskExtension {
             && (declared
                 || !context.service().task().container().exposedPorts().isEmpty()
                 || !context.service().endpoint().ports().isEmpty());
+  }
+
+  private static ProgramSpec adapted(ProgramSpec image, TaskContext context) {
+    try {
+      return image.adaptedTo(context.env());
+    } catch (RuntimeException refused) {
+      throw failure("the program cannot be adapted to the service's variables: " + refused);
+    }
   }
 
   private static Redactor redactor(TaskContext context, ProgramSpec program) {
@@ -197,22 +222,64 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public Path workingDir(String path) {
-    return paths.workingDir(path);
+    return paths().workingDir(path);
+  }
+
+  private TaskPaths paths() {
+    return Objects.requireNonNull(paths, "the task has not started");
+  }
+
+  @Override
+  public void starting() throws IOException {
+    SlotDisks.Disk claimed =
+        host.disks().claim(context, folder, !dataFolders.isEmpty(), this::evict);
+    disk = claimed;
+    ProgramFiles own = new ProgramFiles(context, folder, claimed, host);
+    files = own;
+    paths = new TaskPaths(context, own);
+    if (context.names() instanceof Relays relays) {
+      relays.hasDisk(context.task().id(), erase -> losesDisk = erase);
+    }
+  }
+
+  private synchronized void evict() {
+    evicted = true;
+    verdict = "the task was killed, because its successor needs its data";
+    Process process = leader;
+    if (process != null) {
+      process.destroyForcibly();
+    }
+  }
+
+  @Override
+  public Path plainPath(Path file) throws IOException {
+    return Objects.requireNonNull(files).plain(file, String.valueOf(file.getFileName()));
+  }
+
+  /** The image of a server also runs its clients, whose first argument is a command. */
+  @Override
+  public boolean isServerOnly() {
+    List<String> args = invocation.args();
+    return invocation.program().serverOnly()
+        && (listened || args.isEmpty() || args.get(0).startsWith("-"));
   }
 
   @Override
   public void prepare(Map<String, String> env) {
     try {
-      paths.prepare(env, commands.places());
+      paths().prepare(env, commands.places(), dataFolders);
+      List<Path> served = new ArrayList<>();
+      for (String path : invocation.program().dataFolders()) {
+        served.add(paths().real(path));
+      }
+      Objects.requireNonNull(disk).serves(served);
       if (!commands.commands().isEmpty()) {
         String searchPath = env.getOrDefault("PATH", "");
         commands.write(temporary, searchPath, text -> expand(text, withPort(env)));
         env.put("PATH", commands.bin() + ":" + searchPath);
-        invocation
-            .program()
-            .env()
-            .forEach((name, value) -> env.putIfAbsent(name, expand(value, withPort(env))));
       }
+      variables.forEach(
+          (name, value) -> env.computeIfAbsent(name, absent -> expand(value, withPort(env))));
     } catch (IOException failure) {
       throw failure("the files of the task cannot be prepared: " + failure);
     }
@@ -244,7 +311,7 @@ final class ProgramTask implements TaskExtension {
   public String expand(String text, Map<String, String> env) {
     String own =
         ComposeProject.includes(context.service()) ? DeveloperTools.onOwnAddress(text) : text;
-    return ofMachine.contains(text) ? text : paths.expand(own, env);
+    return ofMachine.contains(text) ? text : paths().expand(own, env);
   }
 
   @Override
@@ -263,6 +330,9 @@ final class ProgramTask implements TaskExtension {
     leader = started;
     start = time.now();
     nextReport = start.plus(patience);
+    if (evicted) {
+      evict();
+    }
   }
 
   @Override
@@ -393,5 +463,12 @@ final class ProgramTask implements TaskExtension {
     }
     network.close();
     host.shortPaths().release(temporary);
+    ProgramFiles own = files;
+    SlotDisks.Disk claimed = disk;
+    if (own != null) {
+      own.close(losesDisk);
+    } else if (claimed != null) {
+      claimed.release();
+    }
   }
 }

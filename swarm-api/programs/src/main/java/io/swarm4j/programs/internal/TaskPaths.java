@@ -1,31 +1,24 @@
 package io.swarm4j.programs.internal;
 
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskContext.TaskFile;
-import io.swarm4j.internal.Folders;
-import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Maps the container paths of a task's mounts, configs, secrets and commands to paths on this
- * machine. Replaces these paths, and placeholders such as {@code ${port}}, in the program's
- * arguments and variables.
- */
+/** Replaces the paths of a container, and placeholders, in the texts of a program. */
 final class TaskPaths {
-  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(address|port|SWARM_[A-Z_]+)}");
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("\\$\\{(address|port|SWARM_[A-Z0-9_]+)}");
 
   /**
    * The machine's standard temporary folders. An anonymous mount at one of these paths is not
@@ -36,69 +29,46 @@ final class TaskPaths {
       Set.of("/tmp", "/var/tmp", "/run", "/var/run", "/dev/shm");
 
   private final TaskContext context;
-  private final Path folder;
-  private final TaskRoot root;
+  private final ProgramFiles files;
   private volatile Map<String, Path> places = Map.of();
 
-  /** Creates the path mapping for a task whose files are kept in the given folder. */
-  TaskPaths(TaskContext context, Path folder) {
+  TaskPaths(TaskContext context, ProgramFiles files) {
     this.context = context;
-    this.folder = folder;
-    this.root = new TaskRoot(folder.resolve("root"));
+    this.files = files;
   }
 
   /**
-   * Creates the task's root folder with a link for each mount, config, secret and command, and adds
-   * {@code SWARM_ROOT_DIR} to {@code env}. Blocks on file I/O.
+   * Creates the mounts, and adds the variables that say where they are. Blocks.
    *
-   * @param commands the scripts of the image's commands, keyed by their paths in the image
+   * @param commands the scripts of the image's commands, by path
    */
-  void prepare(Map<String, String> env, Map<String, Path> commands) throws IOException {
-    Map<String, Path> sources = new HashMap<>(commands);
-    Set<String> scratch = new HashSet<>(Set.of("/"));
-    for (Mount mount : context.service().task().container().mounts()) {
-      sources.put(mount.target().replaceFirst("(?<=.)/+$", ""), source(mount, env));
-      if (mount.source() == null && SCRATCH.contains(mount.target())) {
-        scratch.add(mount.target());
-      }
-    }
-    for (TaskFile file : context.files()) {
-      boolean config = file.kind() == TaskFile.Kind.CONFIG;
-      String below = config ? file.path() : file.path().replaceFirst("^" + FileTarget.SECRETS, "");
-      Path files = Path.of(env.get(config ? "SWARM_CONFIGS_DIR" : "SWARM_SECRETS_DIR"));
-      sources.put(file.path(), Folders.below(files, below));
-    }
-    Files.createDirectories(root.folder());
-    root.link(sources);
+  void prepare(Map<String, String> env, Map<String, Path> commands, List<String> dataFolders)
+      throws IOException {
+    Map<String, Path> sources = files.mount(env, commands, dataFolders);
     String workingDir = context.service().task().container().workingDir();
     if (workingDir != null
         && workingDir.startsWith("/")
         && !Files.isDirectory(workingDir(workingDir))
-        && workingDir(workingDir).startsWith(root.folder())) {
+        && workingDir(workingDir).startsWith(files.root())) {
       Files.createDirectories(workingDir(workingDir));
     }
-    env.put("SWARM_ROOT_DIR", root.folder().toString());
-    sources.keySet().removeAll(scratch);
+    sources.remove("/");
+    for (Mount mount : context.service().task().container().mounts()) {
+      if (mount.source() == null && SCRATCH.contains(mount.target())) {
+        sources.remove(mount.target());
+      }
+    }
+    env.put("SWARM_ROOT_DIR", files.plain(files.root(), "root").toString());
+    env.put(
+        "SWARM_MOUNTS",
+        longestFirst(sources)
+            .map(target -> target + "\t" + sources.get(target))
+            .collect(Collectors.joining("\n")));
     places = sources;
   }
 
-  private Path source(Mount mount, Map<String, String> env) throws IOException {
-    if (mount.type() == Mount.MountType.BIND) {
-      Path source = Path.of(Objects.requireNonNull(mount.source()));
-      if (Files.exists(source) || mount.target().equals(mount.source())) {
-        return source;
-      } else if (ComposeProject.includes(context.service())) {
-        // Docker Compose also creates a missing bind source.
-        return Files.createDirectories(source);
-      }
-      throw ProgramTask.failure("bind source path does not exist: " + source + "; create it");
-    }
-    Path whole =
-        mount.isLocalData()
-            ? Path.of(env.get("SWARM_VOLUMES_DIR"), mount.source())
-            : Files.createTempDirectory(folder, "mount");
-    return Files.createDirectories(
-        Folders.below(whole, Objects.requireNonNullElse(mount.subpath(), "")));
+  private static Stream<String> longestFirst(Map<String, Path> places) {
+    return places.keySet().stream().sorted(Comparator.comparing(String::length).reversed());
   }
 
   /**
@@ -113,7 +83,13 @@ final class TaskPaths {
     if (!mounted && (Files.exists(Path.of(path)) || !ComposeProject.includes(context.service()))) {
       return Path.of(path);
     }
-    return root.folder().resolve(Path.of("/").relativize(Path.of(path).normalize()));
+    return files.root().resolve(Path.of("/").relativize(Path.of(path).normalize()));
+  }
+
+  /** Returns the real folder behind a path of the container that a mount covers. */
+  Path real(String path) throws IOException {
+    Path place = Path.of(withPaths(path));
+    return Files.exists(place) ? place.toRealPath() : place;
   }
 
   String expand(String text, Map<String, String> env) {
@@ -148,11 +124,7 @@ final class TaskPaths {
     if (known.isEmpty()) {
       return text;
     }
-    String targets =
-        known.keySet().stream()
-            .sorted(Comparator.comparing(String::length).reversed())
-            .map(Pattern::quote)
-            .collect(Collectors.joining("|"));
+    String targets = longestFirst(known).map(Pattern::quote).collect(Collectors.joining("|"));
     return Pattern.compile(
             "(?:(?<![^\\s=:,;'\"<>@(])|(?<=://)|(?<=://localhost)(?<=file:.{11}))("
                 + targets

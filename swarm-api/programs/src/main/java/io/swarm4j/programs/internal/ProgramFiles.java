@@ -1,0 +1,195 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.internal.Folders;
+import io.swarm4j.model.FileTarget;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.internal.ComposeProject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of a running program: its disk, its mounts, configs and secrets, and its root folder.
+ *
+ * <p>Paths from this class are put into command lines in place of the paths of a container. A shell
+ * would split a path that contains a space, so such a path is replaced by a link below {@code
+ * /tmp}. Thread-safe; blocks.
+ */
+final class ProgramFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(ProgramFiles.class);
+  private static final Pattern PLAIN = Pattern.compile("[\\w./@+-]*");
+
+  private final TaskContext context;
+  private final Path folder;
+  private final SlotDisks.Disk disk;
+  private final ShortPaths shortPaths;
+  private final TaskRoot root;
+  private final List<Path> namedVolumes = new ArrayList<>();
+  private @Nullable Path aliases;
+  private boolean closed;
+
+  /**
+   * Connects a task's folder with its disk.
+   *
+   * @param folder the task's own folder, which is deleted with it
+   */
+  ProgramFiles(TaskContext context, Path folder, SlotDisks.Disk disk, ProgramHost host)
+      throws IOException {
+    this.context = context;
+    this.folder = folder;
+    this.disk = disk;
+    this.shortPaths = host.shortPaths();
+    Files.createDirectories(disk.files());
+    boolean tmpfs =
+        mounts().stream()
+            .anyMatch(
+                mount -> mount.type() == Mount.MountType.TMPFS && target(mount).equals("/tmp"));
+    for (String name : tmpfs ? List.of("work") : List.of("work", "tmp")) {
+      if (!disk.files().startsWith(folder)) {
+        Files.delete(folder.resolve(name));
+        Files.createSymbolicLink(
+            folder.resolve(name), Folders.createPrivate(disk.files().resolve(name)));
+      }
+    }
+    this.root = new TaskRoot(disk.files().resolve("root"), host.mountPoints());
+  }
+
+  private List<Mount> mounts() {
+    return context.service().task().container().mounts();
+  }
+
+  static String target(Mount mount) {
+    return mount.target().replaceFirst("(?<=.)/+$", "");
+  }
+
+  Path root() {
+    return root.folder();
+  }
+
+  /**
+   * Creates the mounts and links them into the root folder.
+   *
+   * @param commands the scripts of the image's commands, by path
+   * @param dataFolders the paths that get an anonymous volume unless a mount covers them
+   * @return the place on this machine for each path of the container
+   */
+  synchronized Map<String, Path> mount(
+      Map<String, String> env, Map<String, Path> commands, List<String> dataFolders)
+      throws IOException {
+    Map<String, Path> sources = new HashMap<>(commands);
+    Set<String> volumes = new HashSet<>();
+    for (Mount mount : mounts()) {
+      sources.put(target(mount), source(mount, env));
+      if (mount.type() != Mount.MountType.BIND && !mount.readOnly()) {
+        volumes.add(target(mount));
+      }
+    }
+    for (String path : dataFolders) {
+      if (mounts().stream().noneMatch(mount -> Path.of(path).startsWith(mount.target()))) {
+        sources.put(path, Files.createDirectories(disk.volume(path)));
+        volumes.add(path);
+      }
+    }
+    for (TaskFile file : context.files()) {
+      boolean config = file.kind() == TaskFile.Kind.CONFIG;
+      String below = config ? file.path() : file.path().replaceFirst("^" + FileTarget.SECRETS, "");
+      Path files = Path.of(env.get(config ? "SWARM_CONFIGS_DIR" : "SWARM_SECRETS_DIR"));
+      sources.put(file.path(), Folders.below(files, below));
+    }
+    for (Map.Entry<String, Path> source : sources.entrySet()) {
+      if (!source.getValue().toString().equals(source.getKey())) {
+        source.setValue(plain(source.getValue(), Invocation.fileName(source.getKey())));
+      }
+    }
+    root.link(sources, volumes);
+    return sources;
+  }
+
+  private Path source(Mount mount, Map<String, String> env) throws IOException {
+    if (mount.type() == Mount.MountType.BIND) {
+      Path source = Path.of(Objects.requireNonNull(mount.source()));
+      if (Files.exists(source) || mount.target().equals(mount.source())) {
+        return source;
+      } else if (ComposeProject.includes(context.service())) {
+        return Files.createDirectories(source); // as Compose does
+      }
+      throw ProgramTask.failure("bind source path does not exist: " + source + "; create it");
+    }
+    Path whole =
+        mount.isLocalData()
+            ? Path.of(env.get("SWARM_VOLUMES_DIR"), mount.source())
+            : mount.type() == Mount.MountType.VOLUME
+                ? disk.volume(target(mount))
+                : Files.createTempDirectory(folder, "mount");
+    Path source =
+        Files.createDirectories(
+            Folders.below(whole, Objects.requireNonNullElse(mount.subpath(), "")));
+    if (mount.isLocalData() && !mount.readOnly()) {
+      namedVolumes.add(source);
+    }
+    return source;
+  }
+
+  /**
+   * Returns a path to a file or folder that contains no character with a meaning to a shell.
+   *
+   * @param name the last part of that path, if the given path cannot be used
+   */
+  synchronized Path plain(Path path, String name) throws IOException {
+    if (closed || name.isEmpty() || PLAIN.matcher(path.toString()).matches()) {
+      return path;
+    }
+    if (aliases == null) {
+      aliases = shortPaths.of(Files.createDirectories(folder.resolve("aliases")));
+    }
+    return Files.createSymbolicLink(Files.createTempDirectory(aliases, "").resolve(name), path);
+  }
+
+  /**
+   * Releases the files for the next task. The task's processes must have ended. Idempotent.
+   *
+   * @param erase whether to delete the disk and empty the writable named volumes first
+   */
+  synchronized void close(boolean erase) {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      root.unlink();
+      if (erase) {
+        erase();
+      }
+    } catch (IOException failure) {
+      LOG.warn("task={} leaves files behind that it should have removed", context.name(), failure);
+    } finally {
+      if (aliases != null) {
+        shortPaths.release(aliases);
+      }
+      disk.release();
+    }
+  }
+
+  /** Deleting follows no links, so the sources of bind mounts stay as they are. */
+  private void erase() throws IOException {
+    disk.erase();
+    for (Path volume : namedVolumes) {
+      for (Path entry : TaskRoot.entries(volume)) {
+        Folders.delete(entry);
+      }
+    }
+  }
+}
