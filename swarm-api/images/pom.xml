@@ -14,7 +14,7 @@
   <artifactId>swarm-images</artifactId>
 
   <name>Swarm4J Images</name>
-  <description>PostgreSQL, Redis, Valkey and Kafka of this machine in place of their official images.</description>
+  <description>PostgreSQL, MySQL, MariaDB, Redis, Valkey, RabbitMQ and Kafka of this machine in place of their official images.</description>
 
   <properties>
     <module.name>io.swarm4j.images</module.name>

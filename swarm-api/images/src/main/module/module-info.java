@@ -1,6 +1,4 @@
-/**
- * Runs a locally installed PostgreSQL, Redis, Valkey or Kafka in place of the official container images.
- */
+/** Stand-ins for the official images of PostgreSQL, MySQL, Redis, RabbitMQ and Kafka. */
 module io.swarm4j.images {
   requires io.swarm4j.programs;
   requires org.slf4j;
@@ -8,5 +6,7 @@ module io.swarm4j.images {
   provides io.swarm4j.StandIn with
       io.swarm4j.images.internal.PostgresStandIn,
       io.swarm4j.images.internal.RedisStandIn,
+      io.swarm4j.images.internal.MysqlStandIn,
+      io.swarm4j.images.internal.RabbitStandIn,
       io.swarm4j.images.internal.KafkaStandIn;
 }

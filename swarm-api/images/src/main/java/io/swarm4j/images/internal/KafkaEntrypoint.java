@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.Properties;
 
 /**
- * The main class of a Kafka task. It either writes the configuration, formats the storage and runs
- * the broker, or runs one of Kafka's command-line tools. Apart from {@link KafkaSettings}, it
- * depends only on the JDK and loads Kafka by reflection.
+ * The first process of a Kafka task: writes the configuration, formats the storage and runs the
+ * broker, or runs one of Kafka's tools. Beside {@link KafkaSettings} and {@link LocalForwarder}, it
+ * needs only the JDK.
  */
 public final class KafkaEntrypoint {
   /** The system property that contains the line that the broker's task prints first. */
@@ -61,12 +61,22 @@ public final class KafkaEntrypoint {
     Map<String, String> env = System.getenv();
     Path root = Path.of(Objects.requireNonNull(env.get("SWARM_ROOT_DIR")));
     Properties settings = KafkaSettings.of(env, root);
+    for (String name : env.getOrDefault(Installation.IGNORED, "").split(" ", -1)) {
+      if (!name.isEmpty()) {
+        System.out.println("warning: the variable " + name + " has no effect on this stand-in");
+      }
+    }
+    if (!settings.containsKey(KafkaSettings.ROLES) && settings.containsKey("zookeeper.connect")) {
+      checkZooKeeper(settings);
+    }
+    KafkaSettings.advertiseMoved(settings, env.getOrDefault("SWARM_MOVED_PORTS", ""))
+        .forEach(LocalForwarder::start);
     Path file = root.resolveSibling("server.properties");
     try (OutputStream out = Files.newOutputStream(file)) {
       settings.store(out, null);
     }
     // Only KRaft mode needs formatted storage. Otherwise ZooKeeper stores the cluster id.
-    if (settings.containsKey("process.roles")) {
+    if (settings.containsKey(KafkaSettings.ROLES)) {
       String cluster = env.getOrDefault("CLUSTER_ID", DEFAULT_CLUSTER);
       if (format("format", "--ignore-formatted", "--cluster-id=" + cluster, "--config=" + file)
           != 0) {
@@ -78,10 +88,21 @@ public final class KafkaEntrypoint {
     runMain("kafka.Kafka", all.toArray(String[]::new));
   }
 
-  /**
-   * Runs Kafka's storage tool and returns its exit code. Before Kafka 3.9, the tool's only entry
-   * point is a main method that exits the JVM, so it then runs in a child process.
-   */
+  private static void checkZooKeeper(Properties settings) {
+    if (KafkaEntrypoint.class.getResource("/kafka/zk/KafkaZkClient.class") != null) {
+      return;
+    }
+    String problem = "the service is configured for ZooKeeper, which Kafka 4 does not support";
+    if (!KafkaSettings.withoutZooKeeper(settings)) {
+      fail(
+          problem
+              + ", and only a single broker with the id 1 can do without it; depend on"
+              + " kafka_2.13 version 3.9, or set KAFKA_PROCESS_ROLES and the other variables of KRaft");
+    }
+    System.out.println("warning: " + problem + "; the broker runs as its own controller");
+  }
+
+  /** The tool's main method ends its JVM, and before Kafka 3.9 there is no other way in. */
   private static int format(String... args)
       throws ReflectiveOperationException, IOException, InterruptedException {
     try {

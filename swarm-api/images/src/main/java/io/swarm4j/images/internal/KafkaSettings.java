@@ -5,19 +5,31 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Builds a broker's configuration from the {@code KAFKA_*} variables and the mounted {@code
  * server.properties}, as the official Kafka image does.
  */
 final class KafkaSettings {
+  static final String DATA = "/var/lib/kafka/data";
+  static final String ROLES = "process.roles";
+
   private static final String PREFIX = "KAFKA_";
+  private static final String LISTENERS = "listeners";
+  private static final String ADVERTISED = "advertised.listeners";
+  private static final String PROTOCOLS = "listener.security.protocol.map";
+  private static final Pattern LISTENER = Pattern.compile("([\\w-]+)://([^,]*):([1-9]\\d{0,4})");
+  private static final String MACHINE = "localhost|127\\.0\\.0\\.1|host\\.docker\\.internal";
+  private static final int OWN_CONTROLLER = 19_099;
 
   /**
    * The {@code KAFKA_*} variables that configure the image's start scripts and are not broker
@@ -26,6 +38,7 @@ final class KafkaSettings {
   private static final Set<String> OF_SCRIPTS =
       Set.of(
           "KAFKA_VERSION",
+          "KAFKA_CREATE_TOPICS",
           "KAFKA_HEAP_OPTS",
           "KAFKA_OPTS",
           "KAFKA_LOG4J_OPTS",
@@ -56,9 +69,9 @@ final class KafkaSettings {
   private KafkaSettings() {}
 
   /**
-   * Returns the configuration of a broker.
+   * Returns the settings of a broker.
    *
-   * @param root the task's root folder, which contains a symbolic link for each mount
+   * @param root the task's folder that has each mount as a link
    */
   static Properties of(Map<String, String> env, Path root) throws IOException {
     Properties settings = new Properties();
@@ -68,6 +81,16 @@ final class KafkaSettings {
         settings.load(file);
       }
     }
+    addVariables(settings, env);
+    addStores(settings, root.resolve("etc/kafka/secrets"));
+    settings.putIfAbsent("log.dirs", settings.getProperty("log.dir", DATA));
+    for (String key : List.of("log.dirs", "metadata.log.dir")) {
+      settings.computeIfPresent(key, (same, folders) -> inTask("" + folders, env, root));
+    }
+    return settings;
+  }
+
+  private static void addVariables(Properties settings, Map<String, String> env) {
     env.forEach(
         (name, value) -> {
           if (name.startsWith(PREFIX) && !OF_SCRIPTS.contains(name)) {
@@ -77,18 +100,115 @@ final class KafkaSettings {
     if (settings.isEmpty()) {
       settings.putAll(SINGLE_NODE);
     }
-    String folders =
-        settings.getProperty("log.dirs", settings.getProperty("log.dir", "/var/lib/kafka/data"));
-    settings.put("log.dirs", inTask(folders, root));
-    if (settings.containsKey("metadata.log.dir")) {
-      settings.put("metadata.log.dir", inTask(settings.getProperty("metadata.log.dir"), root));
+    String advertised = settings.getProperty(ADVERTISED, "");
+    if (settings.getProperty(LISTENERS, "").isBlank() && !advertised.isBlank()) {
+      settings.put(LISTENERS, advertised.replaceAll("://[^,]*:", "://:"));
     }
-    return settings;
+  }
+
+  /** The images find key stores, and the files with their passwords, by name in one folder. */
+  private static void addStores(Properties settings, Path secrets) throws IOException {
+    for (String store : List.of("ssl.keystore", "ssl.truststore", "ssl.key")) {
+      if (settings.remove(store + ".filename") instanceof String name) {
+        settings.putIfAbsent(store + ".location", secrets.resolve(name).toString());
+      }
+      if (settings.remove(store + ".credentials") instanceof String name
+          && !settings.containsKey(store + ".password")) {
+        Path file = secrets.resolve(name);
+        if (Files.exists(file)) {
+          settings.put(store + ".password", Files.readString(file).replaceFirst("\\n+$", ""));
+        } else {
+          System.out.println("warning: /etc/kafka/secrets has no file " + name + "; mount it");
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the ports on which a node is ready for its clients: those of the broker, or of the
+   * controller if it has no other role. The result is empty if the variables name no listener.
+   */
+  static int[] ports(Map<String, String> env) {
+    Properties settings = new Properties();
+    addVariables(settings, env);
+    List<String> ofController =
+        List.of(settings.getProperty("controller.listener.names", "").split(" *, *", -1));
+    boolean onlyController = settings.getProperty(ROLES, "").strip().equals("controller");
+    return listeners(settings, LISTENERS).entrySet().stream()
+        .filter(listener -> onlyController || !ofController.contains(listener.getKey()))
+        .mapToInt(Map.Entry::getValue)
+        .toArray();
+  }
+
+  /** Returns the port of each listener in a setting, by the listener's name. */
+  private static Map<String, Integer> listeners(Properties settings, String key) {
+    Map<String, Integer> ports = new LinkedHashMap<>();
+    Matcher listener = LISTENER.matcher(settings.getProperty(key, ""));
+    while (listener.find()) {
+      ports.put(listener.group(1), Integer.parseInt(listener.group(3)));
+    }
+    return ports;
+  }
+
+  /**
+   * Advertises the free ports that a test has published in place of fixed ones.
+   *
+   * @param moved the pairs {@code FIXED=FREE}, separated by spaces
+   * @return the port of the listener behind each free port that is advertised now
+   */
+  static Map<Integer, Integer> advertiseMoved(Properties settings, String moved) {
+    Map<Integer, Integer> listenerByFree = new LinkedHashMap<>();
+    Map<String, Integer> listeners = listeners(settings, LISTENERS);
+    Matcher advertised = LISTENER.matcher(settings.getProperty(ADVERTISED, ""));
+    String replaced =
+        advertised.replaceAll(
+            found -> {
+              Matcher pair = Pattern.compile("\\b" + found.group(3) + "=(\\d+)").matcher(moved);
+              Integer listener = listeners.get(found.group(1));
+              if (listener == null || !found.group(2).matches(MACHINE) || !pair.find()) {
+                return "$0";
+              }
+              listenerByFree.put(Integer.parseInt(pair.group(1)), listener);
+              return "$1://$2:" + pair.group(1);
+            });
+    if (!listenerByFree.isEmpty()) {
+      settings.put(ADVERTISED, replaced);
+    }
+    return listenerByFree;
+  }
+
+  /**
+   * Makes a broker that is configured for ZooKeeper its own controller, because Kafka 4 has no
+   * support for ZooKeeper. Several brokers would each form a cluster of their own, so only the
+   * broker with the id 1 is converted, and any other fails.
+   *
+   * @return whether the settings could be converted
+   */
+  static boolean withoutZooKeeper(Properties settings) {
+    if (!settings.getProperty("broker.id", "1").strip().equals("1")) {
+      return false;
+    }
+    settings.keySet().removeIf(key -> key.toString().matches("zookeeper\\..*|broker\\.id"));
+    String protocols =
+        settings.getProperty(
+            PROTOCOLS,
+            "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL");
+    settings.put(PROTOCOLS, protocols + ",OWN_CONTROLLER:PLAINTEXT");
+    settings.put(
+        LISTENERS,
+        settings.getProperty(LISTENERS, "PLAINTEXT://:9092")
+            + ",OWN_CONTROLLER://:"
+            + OWN_CONTROLLER);
+    settings.put(ROLES, "broker,controller");
+    settings.put("node.id", "1");
+    settings.put("controller.listener.names", "OWN_CONTROLLER");
+    settings.put("controller.quorum.voters", "1@localhost:" + OWN_CONTROLLER);
+    return true;
   }
 
   private static String key(String variable) {
     return variable
-        .substring(PREFIX.length())
+        .replaceFirst("^KAFKA_(CFG_)?", "") // images of Bitnami have the longer prefix
         .toLowerCase(Locale.ROOT)
         .replace('_', '.')
         .replace("...", "-")
@@ -100,17 +220,20 @@ final class KafkaSettings {
    * inside a mount is moved below the task's root folder, so that it is private to the task, as in
    * a container.
    */
-  private static String inTask(String folders, Path root) throws IOException {
-    List<Path> mounts = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path link : files.filter(Files::isSymbolicLink).toList()) {
-        mounts.add(Files.readSymbolicLink(link));
-      }
-    }
+  private static String inTask(String folders, Map<String, String> env, Path root) {
+    List<String[]> mounts =
+        env.getOrDefault("SWARM_MOUNTS", "").lines().map(line -> line.split("\t", 2)).toList();
     List<String> places = new ArrayList<>();
-    for (String folder : folders.strip().split(" *, *")) {
-      boolean mounted = mounts.stream().anyMatch(Path.of(folder)::startsWith);
-      places.add(mounted ? folder : Path.of(root.toString(), folder).toString());
+    for (String folder : folders.strip().split(" *, *", -1)) {
+      Path path = Path.of(folder);
+      Optional<Path> mounted =
+          mounts.stream().anyMatch(mount -> path.startsWith(mount[1]))
+              ? Optional.of(path)
+              : mounts.stream()
+                  .filter(mount -> path.startsWith(mount[0]))
+                  .map(mount -> Path.of(mount[1]).resolve(Path.of(mount[0]).relativize(path)))
+                  .findFirst();
+      places.add(mounted.orElse(Path.of(root.toString(), folder)).toString());
     }
     return String.join(",", places);
   }

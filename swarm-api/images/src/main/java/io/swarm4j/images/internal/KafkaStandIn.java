@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaStandIn implements StandIn {
   private static final int PORT = 9092;
+  private static final String IGNORED =
+      "KAFKA_(LOG4J_.*|TOOLS_LOG4J_LOGLEVEL|GC_LOG_OPTS|JVM_PERFORMANCE_OPTS|JMX_.*)|JMX_PORT"
+          + "|EXTRA_ARGS|CONFLUENT_.*|KAFKA_CREATE_TOPICS";
 
   private static final Set<String> IMAGES =
       Set.of("apache/kafka", "apache/kafka-native", "confluentinc/cp-kafka");
@@ -49,7 +52,6 @@ public final class KafkaStandIn implements StandIn {
    */
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-Xmx512m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-Dlogback.configurationFile=io/swarm4j/images/internal/logback.xml");
@@ -74,12 +76,15 @@ public final class KafkaStandIn implements StandIn {
               + " KAFKA_HOME to an unpacked release"
               + (home == null ? "" : ", which " + home + " is not"));
     }
-    String sentence = Installation.announce("Kafka", version, repository, tag);
+    String sentence = StandIn.announce("Kafka", version, repository, tag);
     Program image =
-        run(java, "INFO", "-D" + KafkaEntrypoint.BANNER + "=" + sentence).withPorts(PORT);
+        java.withPorts(PORT)
+            .withDataFolder(KafkaSettings.DATA)
+            .withAdaptation((program, env) -> adapted(program, sentence, env));
+
     for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
       String main = "org.apache.kafka.tools." + tool.getValue();
-      Program command = run(java, "WARN", "-D" + KafkaEntrypoint.TOOL + "=" + main);
+      Program command = run(java, "WARN", List.of("-D" + KafkaEntrypoint.TOOL + "=" + main));
       image =
           image
               .withCommand("/opt/kafka/bin/" + tool.getKey() + ".sh", command)
@@ -88,9 +93,34 @@ public final class KafkaStandIn implements StandIn {
     return image;
   }
 
-  private static Program run(Program java, String level, String option) {
+  /** Applies the variables that the image's scripts read, and finds the ports of the listeners. */
+  static Program adapted(Program broker, String sentence, Map<String, String> env) {
+    List<String> options = new ArrayList<>(words(env, "KAFKA_HEAP_OPTS"));
+    // Other options, such as agents, name files that only the image has.
+    List<String> properties = words(env, "KAFKA_OPTS");
+    properties.stream().filter(option -> option.startsWith("-D")).forEach(options::add);
+    options.add("-D" + KafkaEntrypoint.BANNER + "=" + sentence);
+    int[] ports = KafkaSettings.ports(env);
+    return Installation.ignoring(
+        run(ports.length == 0 ? broker : broker.withPorts(ports), "INFO", options),
+        "Kafka",
+        env,
+        options.containsAll(properties) ? IGNORED : IGNORED + "|KAFKA_OPTS");
+  }
+
+  private static List<String> words(Map<String, String> env, String name) {
+    return Stream.of(env.getOrDefault(name, "").split("\\s+", -1))
+        .filter(word -> word.startsWith("-"))
+        .toList();
+  }
+
+  private static Program run(Program java, String level, List<String> more) {
     List<String> options = new ArrayList<>(JVM_OPTIONS);
-    options.addAll(List.of("-Dlog4j2.level=" + level, option));
+    if (more.stream().noneMatch(option -> option.matches("-Xm[sx].*"))) {
+      options.add("-Xmx512m");
+    }
+    options.add("-Dlog4j2.level=" + level);
+    options.addAll(more);
     return java.withJvmOptions(options.toArray(String[]::new));
   }
 

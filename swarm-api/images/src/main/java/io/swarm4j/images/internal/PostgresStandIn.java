@@ -3,17 +3,15 @@ package io.swarm4j.images.internal;
 import io.swarm4j.Program;
 import io.swarm4j.StandIn;
 import io.swarm4j.model.UnavailableException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Runs a locally installed PostgreSQL in place of the container image {@code postgres}. */
 public final class PostgresStandIn implements StandIn {
   private static final int PORT = 5432;
+  private static final String DATA = "/var/lib/postgresql/data";
   private static final int OLDEST = 10;
   private static final int NEWEST = 30;
 
@@ -44,64 +42,63 @@ public final class PostgresStandIn implements StandIn {
   @Override
   public Optional<Program> programFor(String repository, String tag) {
     return repository.equals("postgres")
-        ? Optional.of(program(tag, folders(Installation.major(tag))))
+        ? Optional.of(program(tag, StandIn::find))
         : Optional.empty();
   }
 
-  /**
-   * Returns the folders to search for PostgreSQL, in order of preference: the folders of the
-   * requested major version, those in {@code PATH}, and then those of all versions, newest first.
-   */
-  private static List<Path> folders(String major) {
-    List<Path> folders = new ArrayList<>(major.isEmpty() ? List.of() : homes(major));
-    folders.addAll(Installation.searchPath());
-    for (int other = NEWEST; other >= OLDEST; other--) {
-      folders.addAll(homes("" + other));
+  /** Prefers the version of the tag, then the search path, and then the newest version. */
+  private static Optional<Path> find(String tag, Installation.Finder finder) {
+    Optional<Path> found = finder.find("postgres", homes(tag.replaceFirst("\\D.*", "")));
+    for (int other = NEWEST; found.isEmpty() && other >= OLDEST; other--) {
+      found = finder.find("postgres", homes("" + other));
     }
-    return folders;
+    return found;
   }
 
   private static List<Path> homes(String major) {
     return HOMES.stream().map(home -> Path.of(home.replace("#", major))).toList();
   }
 
-  static Program program(String tag, List<Path> folders) {
+  static Program program(String tag, Installation.Finder finder) {
     Path postgres =
-        Installation.find("postgres", folders)
-            .map(PostgresStandIn::real)
+        find(tag, finder)
+            .map(Installation::real)
             .orElseThrow(
                 () ->
                     new UnavailableException(
                         "PostgreSQL is not installed: run `apt install postgresql` or `brew install"
                             + " postgresql`, or put the folder of its program postgres on the PATH"));
-    String sentence =
-        Installation.announce("PostgreSQL", Installation.versionOf(postgres), "postgres", tag);
+    String sentence = StandIn.announce("PostgreSQL", StandIn.versionOf(postgres), "postgres", tag);
     Program server =
         Installation.script("postgres.sh", postgres, sentence)
-            .withPorts(PORT)
+            .withDataFolder(DATA)
+            .withEnv("PGDATA", DATA)
+            .withEnv("LANG", tag.contains("alpine") ? "C.UTF-8" : "en_US.utf8") // musl sorts bytes
+            .withServerOnly(true)
             // The image also stops with SIGINT, because SIGTERM waits for all clients to
             // disconnect.
             .withStopSignal("SIGINT");
-    Program image =
-        server.withCommand("postgres", server).withCommand("docker-entrypoint.sh", server);
+    Program image = server;
     for (String name : CLIENTS) {
       Path client = postgres.resolveSibling(name);
       if (Files.isExecutable(client)) {
         image = image.withCommand(name, Installation.script("postgres-client.sh", client, ""));
       }
     }
-    return image;
+    return serving(image, server, PORT)
+        .withAdaptation(
+            (program, env) ->
+                Installation.ignoring(
+                    serving(program, server, Installation.port(env, "PGPORT", PORT)),
+                    "PostgreSQL",
+                    env,
+                    "POSTGRESQL_.*"));
   }
 
-  /**
-   * Resolves symbolic links, because PostgreSQL's client programs are in the folder of the real
-   * executable.
-   */
-  private static Path real(Path link) {
-    try {
-      return link.toRealPath();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+  private static Program serving(Program image, Program server, int port) {
+    return image
+        .withPorts(port)
+        .withCommand("postgres", server.withPorts(port))
+        .withCommand("docker-entrypoint.sh", server.withPorts(port));
   }
 }

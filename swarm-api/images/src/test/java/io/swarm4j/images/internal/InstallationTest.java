@@ -3,18 +3,26 @@ package io.swarm4j.images.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.Program;
 import io.swarm4j.StandIn;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 
 class InstallationTest {
+  private static final Installation.Finder NOTHING = (name, folders) -> Optional.empty();
+
   @Test
   void aMissingProgramIsNamedWithTheWayToGetIt() {
-    assertThatThrownBy(() -> PostgresStandIn.program("16", List.of()))
+    assertThatThrownBy(() -> PostgresStandIn.program("16", NOTHING))
         .hasMessageContainingAll("PostgreSQL is not installed", "apt install postgresql");
-    assertThatThrownBy(() -> RedisStandIn.program("redis", "7", List.of()))
+    assertThatThrownBy(() -> RedisStandIn.program("redis", "7", NOTHING))
         .hasMessageContainingAll("neither Redis nor Valkey", "apt install redis-server");
+    assertThatThrownBy(() -> MysqlStandIn.program("mysql", "8", NOTHING))
+        .hasMessageContaining("apt install mariadb-server");
+    assertThatThrownBy(() -> RabbitStandIn.program("4", NOTHING))
+        .hasMessageContaining("apt install rabbitmq-server");
     assertThatThrownBy(() -> KafkaStandIn.program("apache/kafka", "4.1.2", "/nowhere"))
         .hasMessageContainingAll("org.apache.kafka:kafka_2.13", "which /nowhere is not");
   }
@@ -22,7 +30,17 @@ class InstallationTest {
   @Test
   void otherImagesAreLeftToOthers() {
     assertThat(ServiceLoader.load(StandIn.class))
-        .hasSize(3)
+        .hasSize(5)
         .allSatisfy(standIn -> assertThat(standIn.programFor("shop/postgres", "1")).isEmpty());
+  }
+
+  @Test
+  void anImageIsFoundBehindAMirrorButNotUnderAnotherOwner() {
+    for (String image :
+        List.of("public.ecr.aws/docker/library/redis:7", "mirror:5000/hub/apache/kafka:4")) {
+      assertThat(Program.standIn(image)).isNotNull();
+    }
+    assertThatThrownBy(() -> Program.standIn("registry.example.com/shop/postgres"))
+        .hasMessageContaining("no stand-in knows the image");
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.images.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,12 +19,16 @@ import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,21 +43,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InstalledServersTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  @TempDir Path folder;
+  @TempDir Path parent;
+  private Path folder;
   private Swarm swarm;
 
   @BeforeAll
   static void needsTheServers() {
     Surroundings.require(has(new PostgresStandIn(), "postgres"), "PostgreSQL");
     Surroundings.require(has(new RedisStandIn(), "redis"), "Redis or Valkey");
+    Surroundings.require(has(new MysqlStandIn(), "mysql"), "MySQL or MariaDB");
+    Surroundings.require(has(new RabbitStandIn(), "rabbitmq"), "RabbitMQ");
   }
 
-  private static boolean has(StandIn standIn, String repository) {
+  static boolean has(StandIn standIn, String repository) {
     try {
       return standIn.programFor(repository, "latest").isPresent();
     } catch (UnavailableException missing) {
       return false;
     }
+  }
+
+  @BeforeEach
+  void useAFolderWithASpace() {
+    folder = parent.resolve("My Shop");
   }
 
   @AfterEach
@@ -217,6 +230,177 @@ class InstalledServersTest {
         .isEqualTo("PONG\n");
   }
 
+  @Test
+  void postgresInitializesAndSortsAsItsImageAndKeepsItsRowsWithoutAVolume() throws IOException {
+    write("init/create.sql", "CREATE TABLE goods (name text);");
+    write(
+        "init/Insert.sql",
+        "COPY goods FROM '/seed/goods.txt';\nINSERT INTO goods VALUES ('/seed');");
+    write("seed/goods.txt", "cherry\nBanana\n");
+    write(
+        "init/restart.sh",
+        """
+        echo 'max_connections = 23' >> /var/lib/postgresql/data/postgresql.conf
+        pg_ctl -w restart
+        docker_process_sql -c "INSERT INTO goods VALUES ('apple')"
+        """);
+    up(
+        """
+        services:
+          db:
+            image: postgres:16
+            restart: always
+            environment:
+              POSTGRES_USER: clerk
+              POSTGRES_DB: shop
+              POSTGRES_PASSWORD: example
+              POSTGRES_INITDB_ARGS: --auth-local=scram-sha-256
+              POSTGRES_INITDB_WALDIR: /wal
+              APP_PORT: 16868
+            volumes: [./init:/docker-entrypoint-initdb.d, ./seed:/seed]
+          app: {image: redis, ports: ["16868:6379"]}
+        """);
+    swarm.faults().between("app", "db").partition().close();
+    kill("db");
+
+    assertThat(
+            shell(
+                "db",
+                "PGPASSWORD=example psql -At -U clerk shop -c 'SHOW max_connections' -c 'SHOW timezone'"
+                    + " -c \"SELECT name FROM goods WHERE name NOT LIKE '%seed' ORDER BY 1\""
+                    + " -c \"SELECT length(name) FROM goods WHERE name LIKE '%seed'\";"
+                    + " test -L $PGDATA/pg_wal"))
+        .isEqualTo("23\nEtc/UTC\napple\nBanana\ncherry\n5\n");
+  }
+
+  @Test
+  void redisTakesItsFileFromInsideItsVolumeAndServesASidecar() throws IOException {
+    write("redis.conf", "port 6380\nappendonly yes\nappendfsync always\n");
+    up(
+        """
+        services:
+          cache:
+            image: valkey/valkey
+            restart: always
+            command: sh -c "valkey-server /data/redis.conf"
+            environment: {VALKEY_EXTRA_FLAGS: --maxmemory 7000000}
+            expose: [6380]
+            volumes: [data:/data, ./redis.conf:/data/redis.conf]
+          seed:
+            image: redis
+            network_mode: service:cache
+            command: sh -c "until nc -z localhost 6380; do sleep 0.1; done; redis-cli -p 6380 set tea 7"
+          app:
+            image: redis
+            depends_on: {seed: {condition: service_completed_successfully}}
+        volumes: {data: {}}
+        """);
+    kill("cache");
+
+    assertThat(shell("app", "redis-cli -h cache -p 6380 get tea")).isEqualTo("7\n");
+    assertThat(
+            shell(
+                "cache", "redis-cli -p 6380 config get maxmemory; ls $SWARM_VOLUMES_DIR/shop_data"))
+        .contains("7000000", "appendonly");
+  }
+
+  @Test
+  void mysqlCreatesItsAccountsRunsItsScriptsAndKeepsItsRows() throws IOException {
+    write("init/1.sql", "CREATE TABLE goods (name text); INSERT INTO goods VALUES ('tea');");
+    write(
+        "init/2.sh",
+        "mysql -uroot -p\"$MYSQL_ROOT_PASSWORD\" my_shop -e \"INSERT INTO goods VALUES ('salt')\"");
+    write("extra.cnf", "[mysqld]\nmax_connections = 23\n");
+    up(
+        """
+        services:
+          db:
+            image: mysql:8.4
+            restart: always
+            command: --mysql-native-password=ON --default-time-zone=Europe/Paris
+            environment:
+              MYSQL_ROOT_PASSWORD: it's $$ecret\\
+              MYSQL_DATABASE: my_shop
+              MYSQL_USER: clerk
+              MYSQL_PASSWORD: example
+              MYSQL_ONETIME_PASSWORD: "yes"
+            volumes: [./init:/docker-entrypoint-initdb.d, ./extra.cnf:/etc/mysql/conf.d/extra.cnf]
+            healthcheck: {test: [CMD, mysqladmin, ping, -h, localhost], start_period: 2m}
+          maria:
+            image: mariadb
+            environment: {MARIADB_ALLOW_EMPTY_ROOT_PASSWORD: 1, MARIADB_INITDB_SKIP_TZINFO: 1, MARIADB_DATABASE: stock}
+            healthcheck: {test: [CMD, healthcheck.sh, --connect, --innodb_initialized], start_period: 2m}
+        """);
+    kill("db");
+
+    assertThat(
+            shell(
+                "maria",
+                "MYSQL_PWD=example mariadb -N -h db -uclerk my_shop -e 'SELECT name, @@max_connections FROM goods'"))
+        .isEqualTo("tea\t23\nsalt\t23\n");
+    assertThat(shell("maria", "mariadb -N -uroot stock -e 'SELECT 1'")).isEqualTo("1\n");
+    assertThat(exec("maria", "mariadb", "-h", "db", "-uroot").errors()).contains("Access denied");
+    try (Logs logs = swarm.services().logs("shop_db", LogQuery.ALL)) {
+      assertThat(logs.stream().map(LogEntry::text))
+          .anyMatch(line -> line.contains("MYSQL_ONETIME_PASSWORD has no effect"));
+    }
+  }
+
+  @Test
+  void rabbitMqListensOnlyOnLoopbackAndKeepsItsQueues() throws IOException {
+    write("rabbitmq.conf", "listeners.tcp.default = 5672\nchannel_max = 23\n");
+    up(
+        """
+        services:
+          queue:
+            image: rabbitmq:4-management
+            restart: always
+            command: sh -c "rabbitmq-plugins enable --offline rabbitmq_stomp rabbitmq_mqtt && rabbitmq-server"
+            environment: {RABBITMQ_DEFAULT_USER: clerk, RABBITMQ_DEFAULT_PASS: example}
+            ports: ["5672", "15672"]
+            volumes: [./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf]
+            healthcheck: {test: rabbitmq-diagnostics -q check_running, timeout: 1m, start_period: 2m, start_interval: 3s}
+        """);
+    assertThat(manageQueue("PUT")).isEqualTo(201);
+    shell("queue", "rabbitmqctl eval 'mnesia:sync_log().'"); // RabbitMQ buffers that log
+    kill("queue");
+
+    assertThat(manageQueue("GET")).isEqualTo(200);
+    assertThat(
+            shell(
+                "queue",
+                "rabbitmqctl eval '{application:get_env(rabbit, channel_max),"
+                    + " [A || P <- erlang:ports(), {name, \"tcp_inet\"} <- [erlang:port_info(P, name)],"
+                    + " {ok, {A, _}} <- [inet:sockname(P)], element(1, A) =/= 127]}.'"))
+        .isEqualToIgnoringWhitespace("{{ok,23},[]}");
+  }
+
+  private int manageQueue(String method) throws IOException {
+    URI uri = swarm.services().uri("shop_queue", 15672).resolve("/api/queues/%2F/orders");
+    HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection();
+    call.setRequestMethod(method);
+    call.setRequestProperty("Content-Type", "application/json");
+    call.setRequestProperty(
+        "Authorization",
+        "Basic " + Base64.getEncoder().encodeToString("clerk:example".getBytes(UTF_8)));
+    if (method.equals("PUT")) {
+      call.setDoOutput(true);
+      call.getOutputStream().write("{\"durable\": true}".getBytes(UTF_8));
+    }
+    return call.getResponseCode();
+  }
+
+  private void kill(String service) {
+    swarm.faults().kill(service).close();
+    swarm.stacks().awaitConverged("shop", LIMIT);
+  }
+
+  private String shell(String service, String line) {
+    ExecResult result = exec(service, "sh", "-c", line);
+    assertThat(result.exitCode()).as(result.errors()).isZero();
+    return result.output();
+  }
+
   private void write(String name, String text) throws IOException {
     Files.createDirectories(folder.resolve(name).getParent());
     Files.writeString(folder.resolve(name), text);
@@ -228,7 +412,7 @@ class InstalledServersTest {
         ComposeFile.read(
             folder.resolve("compose.yml"),
             ComposeOptions.builder("shop").meaning(Meaning.COMPOSE).build());
-    swarm = Swarm.builder().standIns(stack).start();
+    swarm = Swarm.builder().faults(true).standIns(stack).start();
     swarm.stacks().deploy(stack);
     swarm.stacks().awaitConverged("shop", LIMIT);
   }
