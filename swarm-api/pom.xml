@@ -255,6 +255,15 @@
                   <exclude>io.swarm4j.junit.SwarmTest#awaitSeconds()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#images()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#profiles()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#overrides()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#services()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#excludedServices()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#variables()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#strict()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#freePorts()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#properties()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#shared()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest$Image#standIn()</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyModified>true</onlyModified>

@@ -32,6 +32,12 @@
       <scope>compile</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Brings spring-test, whose context cache has to tell swarms apart. Users bring their own version. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>io.swarm4j</groupId>

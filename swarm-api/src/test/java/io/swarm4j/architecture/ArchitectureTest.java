@@ -63,7 +63,7 @@ class ArchitectureTest {
             all(
                 Modules.CORE,
                 new String[] {"net.bytebuddy..", "org.slf4j..", "io.swarm4j.programs.internal"})),
-        Rules.onlyMayUse(packages("spring"), "org.springframework.."),
+        Rules.onlyMayUse(packages("spring", "junit"), "org.springframework.."),
         Rules.onlyMayUse(packages("micrometer", "server"), "io.micrometer.."),
         Rules.onlyMayUse(packages("node"), "org.bouncycastle.."),
         Rules.onlyMayUse(all(Modules.NETWORK, Modules.API), "io.netty.."),

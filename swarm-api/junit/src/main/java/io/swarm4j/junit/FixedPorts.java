@@ -3,6 +3,8 @@ package io.swarm4j.junit;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.PortSpec;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.LinkOption;
@@ -35,6 +37,7 @@ final class FixedPorts implements AutoCloseable {
 
   private final Map<Integer, String> holders;
   private final List<Integer> held = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final List<FileChannel> files = new ArrayList<>();
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -64,12 +67,30 @@ final class FixedPorts implements AutoCloseable {
     try {
       for (int port : ports) {
         acquire(port, test);
+        noteIfTaken(port);
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (IOException | OverlappingFileLockException noLock) {
       // Continue without the lock, because the ports may be free anyway.
     }
+  }
+
+  private void noteIfTaken(int port) {
+    try {
+      new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+    } catch (IOException taken) {
+      warnings.add(
+          "port "
+              + port
+              + " of localhost was not available when the swarm started; use"
+              + " @SwarmTest(freePorts = true), and pass the ports to the application with properties");
+    }
+  }
+
+  /** Returns a message for each port that another program or swarm was using. */
+  List<String> warnings() {
+    return warnings;
   }
 
   private void acquire(int port, String test) throws IOException, InterruptedException {

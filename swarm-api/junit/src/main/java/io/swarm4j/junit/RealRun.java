@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -18,6 +19,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** One invocation of a {@link SwarmTest} method with its own real swarm in this JVM. */
 final class RealRun extends SwarmRun<RealSwarm> {
   static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class);
+
+  private @Nullable SystemProperties properties;
 
   RealRun(SwarmTest test) {
     super(test);
@@ -38,6 +41,7 @@ final class RealRun extends SwarmRun<RealSwarm> {
                 .flatMap(RealRun::aroundEachTest));
     RealSwarm started = RealSwarm.start(test(), context, users);
     started.testBegins();
+    properties = started.setProperties();
     return started;
   }
 
@@ -74,6 +78,9 @@ final class RealRun extends SwarmRun<RealSwarm> {
    */
   @Override
   void beforeClose(RealSwarm running, ExtensionContext context) {
+    if (properties != null) {
+      properties.restore();
+    }
     finish(running, context);
     running.heal(); // This throws if a task was able to bypass a fault.
   }

@@ -3,14 +3,19 @@ package io.swarm4j.junit;
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Folders;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.store.View;
 import io.swarm4j.stream.LogEntry;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,9 +37,12 @@ final class RealSwarm implements AutoCloseable {
   private final @Nullable Faults faults;
   private final TaskLogs logs;
   private final FixedPorts ports;
+  private final Map<String, String> properties;
   private volatile Instant testStart;
 
-  private RealSwarm(Swarm swarm, @Nullable StackFile stack, FixedPorts ports) {
+  private RealSwarm(
+      Swarm swarm, @Nullable StackFile stack, FixedPorts ports, Map<String, String> properties) {
+    this.properties = properties;
     this.ports = ports;
     this.swarm = swarm;
     this.stack = stack;
@@ -64,21 +72,37 @@ final class RealSwarm implements AutoCloseable {
    */
   static RealSwarm start(
       SwarmTest test, ExtensionContext context, Stream<? extends Executable> users) {
-    Optional<StackFile> stack = StackFile.of(test, context.getRequiredTestClass());
     Swarm.Builder builder =
         Swarm.builder()
             .managers(test.managers())
             .workers(test.workers())
             .faults(
-                users.anyMatch(user -> List.of(user.getParameterTypes()).contains(Faults.class)));
+                test.shared()
+                    || users.anyMatch(
+                        user -> List.of(user.getParameterTypes()).contains(Faults.class)));
+    SwarmSetup setup = SwarmRun.setup(test);
+    Optional<StackFile> stack =
+        StackFile.of(test, context.getRequiredTestClass())
+            .map(file -> ExternalServers.apply(file, setup, builder));
+    boolean onLocalhost =
+        stack.isPresent()
+            && (stack.get().isProject() || test.freePorts() || test.properties().length > 0);
     TestPrograms.of(test, stack).forEach(builder::image);
-    stack.ifPresent(file -> builder.standIns(file.stack()).publishOnLocalhost(file.isProject()));
-    SwarmRun.setup(test).inJvm(builder);
-    RealSwarm started = new RealSwarm(builder.start(), stack.orElse(null), new FixedPorts(context));
+    stack.ifPresent(file -> builder.standIns(file.stack()).publishOnLocalhost(onLocalhost));
+    setup.inJvm(builder);
+    RealSwarm started;
+    try (LocalPorts local = new LocalPorts(test)) {
+      stack = stack.map(local::publish);
+      Map<String, String> properties = local.properties(stack);
+      started =
+          new RealSwarm(builder.start(), stack.orElse(null), new FixedPorts(context), properties);
+    }
     try {
-      stack
-          .filter(StackFile::isProject)
-          .ifPresent(file -> started.ports.acquire(file, context.getUniqueId()));
+      if (onLocalhost) {
+        // A shared swarm keeps its ports until the run ends, so no other test may wait for them.
+        ExtensionContext holder = test.shared() ? context.getRoot() : context;
+        started.ports.acquire(stack.orElseThrow(), holder.getUniqueId());
+      }
       stack.ifPresent(file -> file.deploy(started.swarm));
       if (started.faults != null) {
         started.logs.follow();
@@ -95,6 +119,31 @@ final class RealSwarm implements AutoCloseable {
 
   Swarm swarm() {
     return swarm;
+  }
+
+  /** Sets the test's {@link SwarmTest#properties}, with the ports of this swarm filled in. */
+  SystemProperties setProperties() {
+    return new SystemProperties(properties);
+  }
+
+  private List<Object> warnings() {
+    List<Object> warnings = new ArrayList<>(stack == null ? List.of() : stack.stack().warnings());
+    warnings.addAll(faults == null ? List.of() : faults.warnings());
+    warnings.addAll(ports.warnings());
+    View view = swarm.knownView();
+    for (Service service : view.services()) {
+      String image = ImageSupport.normalized(service.spec().task().container().image());
+      if (ImageSupport.best(view.nodes(), node -> true, image) == ImageSupport.LACKS) {
+        warnings.add(
+            "nothing runs the image "
+                + image
+                + " of "
+                + service.name()
+                + "; leave the service out with @SwarmTest(services or excludedServices), name a"
+                + " program or a stand-in with @Image, or map it to a container with SwarmSetup.externalServers()");
+      }
+    }
+    return warnings;
   }
 
   /** Marks the start of a test, to which the times in its failure report are relative. */
@@ -128,10 +177,7 @@ final class RealSwarm implements AutoCloseable {
     try {
       FailureReport report =
           new FailureReport(
-              swarm,
-              testStart,
-              faults == null ? List.of() : faults.timeline(),
-              stack == null ? List.of() : stack.stack().warnings());
+              swarm, testStart, faults == null ? List.of() : faults.timeline(), warnings());
       List<List<LogEntry>> lines = readLogs(failure);
       text = report.summary(lines) + "\n  " + write(report, failure, lines, context);
     } catch (RuntimeException unavailable) {

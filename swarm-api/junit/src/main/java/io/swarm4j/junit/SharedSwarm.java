@@ -3,7 +3,9 @@ package io.swarm4j.junit;
 import io.swarm4j.Faults;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -11,10 +13,13 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * The real swarm that all tests of one class share. A semaphore makes the tests use the swarm one
- * after another. This class is thread-safe.
+ * The real swarm that all tests of one class share, or of all classes with an equal {@link
+ * SwarmTest#shared} annotation. A semaphore makes the tests use the swarm one after another. This
+ * class is thread-safe.
  */
-final class SharedSwarm {
+@SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
+final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final RealSwarm swarm;
   private final Semaphore turn = new Semaphore(1);
   private volatile String user = "";
@@ -28,6 +33,15 @@ final class SharedSwarm {
               + " needs kind = IN_JVM; a simulated swarm belongs to one method and seed");
     }
     this.swarm = RealSwarm.start(test, context, members(context.getRequiredTestClass()));
+  }
+
+  /** Returns a key that is equal for all classes that share one swarm for the whole test run. */
+  static Object key(SwarmTest test, Class<?> testClass) {
+    return List.of(test, StackFile.files(test, testClass));
+  }
+
+  SystemProperties setProperties() {
+    return swarm.setProperties();
   }
 
   private static Stream<Executable> members(Class<?> type) {
@@ -77,9 +91,10 @@ final class SharedSwarm {
     }
   }
 
-  void afterAll(ExtensionContext context) {
-    try (swarm) {
-      explainFailure(context);
+  @Override
+  public void close() {
+    if (closed.compareAndSet(false, true)) {
+      swarm.close();
     }
   }
 }

@@ -16,10 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 /**
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
  *
  * @param limit how long the services of the stack may take to converge
  */
-record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit) {
+record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration limit) {
 
   /**
    * File names that do not identify a stack. The stack of such a file is named after the file's
@@ -38,26 +41,66 @@ record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit)
   /** Reads the compose file that a test names, or returns empty if the test names none. */
   static Optional<StackFile> of(SwarmTest test, Class<?> testClass) {
     if (test.stack().isEmpty()) {
+      if (test.freePorts()
+          || Stream.of(test.overrides(), test.services(), test.excludedServices(), test.variables())
+              .anyMatch(values -> values.length > 0)) {
+        throw new ExtensionConfigurationException(
+            "@SwarmTest of "
+                + testClass.getSimpleName()
+                + " has settings for a compose file, but no file; name it with stack");
+      }
       return Optional.empty();
     }
     if (test.awaitSeconds() < 1) {
       throw new ExtensionConfigurationException(
           "@SwarmTest(awaitSeconds = " + test.awaitSeconds() + "): at least 1 is needed");
     }
-    Path file = find(test.stack(), testClass);
+    List<Path> files = files(test, testClass);
     Map<String, String> variables = new HashMap<>(System.getenv());
     System.getProperties()
         .stringPropertyNames()
         .forEach(name -> variables.put(name, System.getProperty(name, "")));
+    variables.putAll(pairs("variables", test.variables()));
     ComposeOptions options =
-        ComposeOptions.builder(name(file))
+        ComposeOptions.builder(name(files.get(0)))
             .environment(variables)
             .meaning(ComposeOptions.Meaning.DETECTED)
             .profiles(List.of(test.profiles()))
+            .services(List.of(test.services()))
+            .excludedServices(List.of(test.excludedServices()))
+            .strict(test.strict())
             .build();
-    Stack stack = forTest(ComposeFile.read(file, options), test.kind());
+    Stack stack = forTest(ComposeFile.read(files, options), test.kind());
     return Optional.of(
-        new StackFile(file, options, stack, Duration.ofSeconds(test.awaitSeconds())));
+        new StackFile(files, options, stack, Duration.ofSeconds(test.awaitSeconds())));
+  }
+
+  /** Finds the compose files that a test names, in their order. */
+  static List<Path> files(SwarmTest test, Class<?> testClass) {
+    return Stream.concat(Stream.of(test.stack()), Stream.of(test.overrides()))
+        .filter(name -> !name.isEmpty())
+        .map(name -> find(name, testClass))
+        .toList();
+  }
+
+  /** Parses the {@code NAME=value} entries of an element of the annotation. */
+  static Map<String, String> pairs(String element, String[] entries) {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    for (String entry : entries) {
+      int equals = entry.indexOf('=');
+      if (equals < 1) {
+        throw new ExtensionConfigurationException(
+            "@SwarmTest(" + element + ") has the entry \"" + entry + "\"; write NAME=value");
+      }
+      pairs.put(entry.substring(0, equals).strip(), entry.substring(equals + 1));
+    }
+    return pairs;
+  }
+
+  /** Returns this file with each of its services changed. */
+  StackFile withServices(UnaryOperator<ServiceSpec> change) {
+    List<ServiceSpec> services = stack.services().stream().map(change).toList();
+    return new StackFile(files, options, withServices(stack, services), limit);
   }
 
   /**
@@ -89,6 +132,10 @@ record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit)
             return service.withLabels(labels);
           });
     }
+    return withServices(stack, services);
+  }
+
+  private static Stack withServices(Stack stack, List<ServiceSpec> services) {
     return new Stack(
         stack.name(),
         services,

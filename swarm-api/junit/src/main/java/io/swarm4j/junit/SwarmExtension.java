@@ -9,11 +9,14 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -25,6 +28,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  */
 public final class SwarmExtension
     implements TestTemplateInvocationContextProvider,
+        TestInstancePreConstructCallback,
         BeforeAllCallback,
         BeforeEachCallback,
         ParameterResolver,
@@ -43,10 +47,39 @@ public final class SwarmExtension
   public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
       ExtensionContext context) {
     SwarmTest test = annotation(context).orElseThrow();
+    if (test.shared()) {
+      throw new ExtensionConfigurationException(
+          "@SwarmTest(shared = true) is on a method; put it on the class, and use @Test here");
+    } else if (test.kind() != Kind.IN_JVM && (test.freePorts() || test.properties().length > 0)) {
+      throw new ExtensionConfigurationException(
+          "a simulated swarm opens no ports; set kind = IN_JVM, or remove freePorts and properties");
+    }
     if (test.kind() == Kind.IN_JVM) {
       return Stream.of(new RealRun(test));
     }
     return seeds(context, test).mapToObj(seed -> new SimulatedRun(test, seed));
+  }
+
+  /**
+   * Starts the swarm of a class early if the application needs it while the test instance is
+   * created. With {@code @TestInstance(PER_CLASS)}, that happens before {@link #beforeAll}.
+   *
+   * @since 0.5.0
+   */
+  @Override
+  public void preConstructTestInstance(
+      TestInstanceFactoryContext factory, ExtensionContext context) {
+    SwarmTest test = owner(context).flatMap(SwarmExtension::annotation).orElse(null);
+    if (test != null
+        && (test.shared() || test.properties().length > 0 || usesSpring(factory.getTestClass()))) {
+      var unused = shared(context);
+    }
+  }
+
+  private static boolean usesSpring(Class<?> testClass) {
+    return AnnotationSupport.findRepeatableAnnotations(testClass, ExtendWith.class).stream()
+        .flatMap(extensions -> Stream.of(extensions.value()))
+        .anyMatch(extension -> extension.getSimpleName().equals("SpringExtension"));
   }
 
   @Override
@@ -66,8 +99,9 @@ public final class SwarmExtension
                     .getStore(NAMESPACE)
                     .getOrComputeIfAbsent(
                         owner.getUniqueId(),
-                        id -> new SharedSwarm(annotation(owner).orElseThrow(), owner),
-                        SharedSwarm.class));
+                        id -> ClassUse.begin(annotation(owner).orElseThrow(), owner),
+                        ClassUse.class)
+                    .swarm());
   }
 
   private static Optional<ExtensionContext> owner(ExtensionContext context) {
@@ -111,14 +145,16 @@ public final class SwarmExtension
 
   @Override
   public void afterAll(ExtensionContext context) {
-    SharedSwarm own;
+    ClassUse own;
     try {
-      own = context.getStore(NAMESPACE).remove(context.getUniqueId(), SharedSwarm.class);
+      own = context.getStore(NAMESPACE).remove(context.getUniqueId(), ClassUse.class);
     } catch (RuntimeException neverStarted) {
       return; // The store rethrows the failure of the start, which has already been reported.
     }
     if (own != null) {
-      own.afterAll(context);
+      try (own) {
+        own.swarm().explainFailure(context);
+      }
     }
   }
 

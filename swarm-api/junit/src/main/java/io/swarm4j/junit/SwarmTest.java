@@ -123,6 +123,91 @@ public @interface SwarmTest {
   String[] profiles() default {};
 
   /**
+   * Further compose files, each of which overrides the {@link #stack} and the files before it, as
+   * with {@code docker compose -f}. A {@code compose.override.yml} is read only if it is named
+   * here.
+   *
+   * @return paths or resources, like that of the {@link #stack}
+   * @since 0.5.0
+   */
+  String[] overrides() default {};
+
+  /**
+   * The services of the {@link #stack} to start, together with the services that they depend on, as
+   * with {@code docker compose up SERVICE...}. By default, all services start.
+   *
+   * @return the names that the services have in the file
+   * @since 0.5.0
+   */
+  String[] services() default {};
+
+  /**
+   * The services of the {@link #stack} to leave out, even if other services depend on them.
+   *
+   * @return the names that the services have in the file
+   * @since 0.5.0
+   */
+  String[] excludedServices() default {};
+
+  /**
+   * Values for the variables in the {@link #stack}. They take precedence over system properties,
+   * the environment and the file {@code .env}.
+   *
+   * @return entries of the form {@code NAME=value}
+   * @since 0.5.0
+   */
+  String[] variables() default {};
+
+  /**
+   * Whether to refuse the {@link #stack} if any of its keys would be dropped. By default, such a
+   * key causes a warning.
+   *
+   * @return true to refuse the file
+   * @since 0.5.0
+   */
+  boolean strict() default false;
+
+  /**
+   * Whether to publish the ports of the {@link #stack} at free ports of localhost, in place of the
+   * numbers in the file. The test finds a port with {@link #properties} or {@link
+   * io.swarm4j.Services#uri}.
+   *
+   * @return true to replace the published ports
+   * @since 0.5.0
+   */
+  boolean freePorts() default false;
+
+  /**
+   * System properties that tell an application in the test's JVM where its services are. They are
+   * set before a test instance or a Spring context is created, and restored after the tests.
+   *
+   * <pre>
+   * properties = "spring.datasource.url=jdbc:postgresql://localhost:${postgres:5432}/shop"
+   * </pre>
+   *
+   * <p>{@code ${SERVICE:PORT}} stands for the port of localhost that leads to that port of the
+   * service. If the file does not publish the port, it is published at a free one. Tests that set
+   * the same property for different swarms must not run in parallel.
+   *
+   * @return entries of the form {@code name=value}
+   * @since 0.5.0
+   */
+  String[] properties() default {};
+
+  /**
+   * Whether the swarm of a class also serves all other classes with an equal annotation, until the
+   * test run ends. This lets the classes share a cached Spring context. Put the annotation on a
+   * base class or on an annotation of your own, so that it is written once.
+   *
+   * <p>Fault injection is always enabled in a shared swarm. Its tests run one after another, and
+   * the data that one test leaves is there for the next.
+   *
+   * @return true to share the swarm among classes
+   * @since 0.5.0
+   */
+  boolean shared() default false;
+
+  /**
    * How long the services of the {@link #stack} may take to converge before the test fails.
    *
    * @return the time limit in seconds, at least 1
@@ -139,7 +224,8 @@ public @interface SwarmTest {
 
   /**
    * Registers a {@link io.swarm4j.Program} as an image of a real swarm. Set exactly one of {@link
-   * #jar}, {@link #main} and {@link #command}. This requires the artifact {@code swarm-programs}.
+   * #jar}, {@link #main}, {@link #command} and {@link #standIn}. This requires the artifact {@code
+   * swarm-programs}.
    *
    * <pre>
    * &#64;SwarmTest(
@@ -188,6 +274,15 @@ public @interface SwarmTest {
      * @return the executable, followed by its arguments
      */
     String[] command() default {};
+
+    /**
+     * An image whose {@link io.swarm4j.StandIn} also serves this image, such as {@code postgres:16}
+     * for {@code pgvector/pgvector}.
+     *
+     * @return the image that has a stand-in
+     * @since 0.5.0
+     */
+    String standIn() default "";
 
     /**
      * The TCP ports on which the program listens. A task is ready only when it listens on these

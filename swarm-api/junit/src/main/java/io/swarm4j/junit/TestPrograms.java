@@ -21,11 +21,12 @@ final class TestPrograms {
    */
   static Map<String, Program> of(SwarmTest test, Optional<StackFile> stack) {
     Map<String, Program> programs = new LinkedHashMap<>();
-    stack.ifPresent(
-        file -> programs.putAll(ComposeFile.programs(List.of(file.file()), file.options())));
+    stack.ifPresent(file -> programs.putAll(ComposeFile.programs(file.files(), file.options())));
     for (SwarmTest.Image image : test.images()) {
       programs.remove(image.name());
-      programs.put(image.name(), program(image).withPorts(image.ports()));
+      Program program = program(image);
+      programs.put(
+          image.name(), image.ports().length == 0 ? program : program.withPorts(image.ports()));
     }
     return stack.map(file -> ProgramImages.byImage(file.stack(), programs)).orElse(programs);
   }
@@ -41,13 +42,16 @@ final class TestPrograms {
     if (image.command().length > 0) {
       given.add(Program.command(image.command()));
     }
+    if (!image.standIn().isEmpty()) {
+      given.add(Program.standIn(image.standIn()));
+    }
     if (given.size() != 1) {
       throw new ExtensionConfigurationException(
           "@Image(name = \""
               + image.name()
               + "\") names "
               + given.size()
-              + " programs; give exactly one of jar, main and command");
+              + " programs; give exactly one of jar, main, command and standIn");
     }
     return given.get(0);
   }

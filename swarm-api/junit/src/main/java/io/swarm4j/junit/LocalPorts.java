@@ -1,0 +1,141 @@
+package io.swarm4j.junit;
+
+import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.ServiceSpec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the ports of localhost at which a test reaches its services, and fills them into {@link
+ * SwarmTest#properties}. A chosen port stays open until this object is closed, so that no two
+ * services get the same one.
+ */
+final class LocalPorts implements AutoCloseable {
+  /** Tells a task the pairs {@code FIXED=FREE}, for servers that advertise their published port. */
+  private static final String MOVED_PORTS = "SWARM_MOVED_PORTS";
+
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(" + ServicePort.SYNTAX + ")}");
+  private static final String PLACE = "@SwarmTest(properties)";
+
+  private final SwarmTest test;
+  private final Map<String, String> properties;
+  private final List<ServerSocket> reserved = new ArrayList<>();
+
+  LocalPorts(SwarmTest test) {
+    this.test = test;
+    this.properties = StackFile.pairs("properties", test.properties());
+  }
+
+  /** Returns the stack with a known port of localhost for each port that the test needs. */
+  StackFile publish(StackFile file) {
+    List<ServicePort> needed =
+        properties.values().stream()
+            .flatMap(value -> PLACEHOLDER.matcher(value).results())
+            .map(found -> ServicePort.parse(found.group(1), file.stack(), PLACE))
+            .distinct()
+            .toList();
+    return file.withServices(
+        service ->
+            publish(
+                service,
+                needed.stream().filter(port -> port.service().equals(service.name())).toList()));
+  }
+
+  private ServiceSpec publish(ServiceSpec service, List<ServicePort> needed) {
+    List<PortSpec> ports = new ArrayList<>(service.endpoint().ports());
+    for (ServicePort port : needed) {
+      if (ports.stream().noneMatch(port::isTargetOf)) {
+        ports.add(
+            new PortSpec(
+                "",
+                PortSpec.Protocol.TCP,
+                port.port(),
+                0,
+                PortSpec.PublishMode.INGRESS,
+                List.of()));
+      }
+    }
+    Map<Integer, Integer> moved = new TreeMap<>(); // TCP and UDP keep a common number
+    ports.replaceAll(
+        port -> {
+          if (port.published() != 0) {
+            return test.freePorts()
+                ? at(port, moved.computeIfAbsent(port.published(), fixed -> free()))
+                : port;
+          }
+          return test.freePorts() || needed.stream().anyMatch(each -> each.isTargetOf(port))
+              ? at(port, free())
+              : port;
+        });
+    ServiceSpec published =
+        service.withEndpoint(new EndpointSpec(service.endpoint().mode(), ports));
+    return moved.isEmpty()
+        ? published
+        : published.withEnv(
+            MOVED_PORTS,
+            moved.entrySet().stream().map(Object::toString).collect(Collectors.joining(" ")));
+  }
+
+  private static PortSpec at(PortSpec port, int published) {
+    return new PortSpec(
+        port.name(), port.protocol(), port.target(), published, port.publishMode(), port.bind());
+  }
+
+  private int free() {
+    try {
+      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+      reserved.add(socket);
+      return socket.getLocalPort();
+    } catch (IOException failure) {
+      throw new UncheckedIOException("localhost has no free port", failure);
+    }
+  }
+
+  /**
+   * Returns the test's properties with the ports filled in.
+   *
+   * @param file the result of {@link #publish}, or empty if the test has no stack
+   */
+  Map<String, String> properties(Optional<StackFile> file) {
+    Map<String, String> filled = new LinkedHashMap<>(properties);
+    file.ifPresent(
+        published ->
+            filled.replaceAll(
+                (name, value) ->
+                    PLACEHOLDER
+                        .matcher(value)
+                        .replaceAll(found -> "" + port(found.group(1), published.stack()))));
+    return filled;
+  }
+
+  private static int port(String text, Stack stack) {
+    ServicePort wanted = ServicePort.parse(text, stack, PLACE);
+    return stack.services().stream()
+        .filter(service -> service.name().equals(wanted.service()))
+        .flatMap(service -> service.endpoint().ports().stream())
+        .filter(wanted::isTargetOf)
+        .findFirst()
+        .orElseThrow()
+        .published();
+  }
+
+  /** Frees the chosen ports for the swarm. */
+  @Override
+  public void close() {
+    reserved.forEach(Closeables::quietly);
+    reserved.clear();
+  }
+}

@@ -1,0 +1,48 @@
+package io.swarm4j.junit;
+
+import java.lang.reflect.Modifier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+
+/**
+ * Makes the swarm of a test class part of the key under which Spring caches the application
+ * context. Otherwise, a class could get a context that is connected to the services of another
+ * swarm.
+ *
+ * <p>Only Spring loads this class, through {@code META-INF/spring.factories}.
+ */
+final class SpringContexts implements ContextCustomizerFactory {
+
+  @Override
+  public @Nullable ContextCustomizer createContextCustomizer(
+      Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
+    for (Class<?> type = testClass; type != null; type = enclosingInstanceType(type)) {
+      SwarmTest test = AnnotationSupport.findAnnotation(type, SwarmTest.class).orElse(null);
+      if (test != null && test.shared()) {
+        return new OfSwarm(SharedSwarm.key(test, type));
+      } else if (test != null) {
+        // Without properties, the addresses are fixed, and a cached context can connect again.
+        return test.properties().length == 0 ? null : new OfSwarm(type);
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Class<?> enclosingInstanceType(Class<?> type) {
+    return Modifier.isStatic(type.getModifiers()) ? null : type.getEnclosingClass();
+  }
+
+  private record OfSwarm(Object swarm) implements ContextCustomizer {
+    @Override
+    public void customizeContext(
+        ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+      // The addresses are already in the system properties.
+    }
+  }
+}
