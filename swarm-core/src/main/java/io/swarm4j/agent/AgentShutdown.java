@@ -6,6 +6,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.Collection;
@@ -96,12 +97,12 @@ final class AgentShutdown {
   private void handOver(Duration limit, CompletableFuture<Void> done) {
     connection.announceClosing();
     CompletableFuture<Void> heard = new CompletableFuture<>();
-    var unused =
-        heard.thenRun(
-            () -> {
-              leave(true);
-              done.complete(null);
-            });
+    Callbacks.thenRun(
+        heard,
+        () -> {
+          leave(true);
+          done.complete(null);
+        });
     endAll(run -> handOver(run, limit), limit)
         .whenCompleteAsync(
             (ended, failure) -> {

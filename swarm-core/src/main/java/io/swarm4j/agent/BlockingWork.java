@@ -3,6 +3,7 @@ package io.swarm4j.agent;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -135,6 +136,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
    * Runs {@code work} on a worker thread and returns its result. The future fails if this executor
    * is closed.
    */
+  @SuppressWarnings("FutureReturnValueIgnored") // The task reports to the result.
   public <T> CompletableFuture<T> call(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     submit(work, result);
@@ -149,7 +151,8 @@ public final class BlockingWork implements Executor, AutoCloseable {
     CompletableFuture<T> own = new CompletableFuture<>();
     FutureTask<?> running = submit(work, own);
     CompletableFuture<T> result = own.copy();
-    result.whenComplete(
+    Callbacks.whenComplete(
+        result,
         (value, failure) -> {
           if (!own.isDone()) {
             running.cancel(true);
@@ -173,7 +176,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
               result.complete(late.get());
               running.cancel(true);
             });
-    result.whenComplete((value, failure) -> timer.cancel());
+    Callbacks.whenComplete(result, (value, failure) -> timer.cancel());
     return result;
   }
 

@@ -7,6 +7,7 @@ import io.swarm4j.agent.protocol.FromTask.Piece;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.FilterInputStream;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -62,13 +63,13 @@ final class ConnectionStream implements TaskStreams.OpenStream {
 
   private void connected(Container container, Interaction connection) {
     Runnable uncount = meter.connected(container);
-    var unused =
-        over.thenRun(
-            () -> {
-              connection.close();
-              input.close();
-              uncount.run();
-            });
+    Callbacks.thenRun(
+        over,
+        () -> {
+          connection.close();
+          input.close();
+          uncount.run();
+        });
     outlet.mark(new FromTask.Connected());
     connection.exit().whenCompleteAsync((code, failure) -> ended(failure), loop);
   }

@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,7 @@ final class ShutdownReport {
               failures = MAX_FAILURES;
               done.complete(null);
             });
-    var unused = done.thenRun(limit::cancel);
+    Callbacks.thenRun(done, limit::cancel);
   }
 
   private void send() {

@@ -6,6 +6,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +115,8 @@ public abstract class SteppedContainer implements Container {
    * complete, and may do so from any thread.
    */
   protected final void hasEnded(Exit exit) {
-    started.whenComplete(
+    Callbacks.whenComplete(
+        started,
         (status, failure) -> loop.execute(() -> finish(failure == null ? exit : null, failure)));
   }
 
@@ -168,7 +170,8 @@ public abstract class SteppedContainer implements Container {
     }
     prepareAsked = true;
     preparation = safely(this::doPrepare);
-    preparation.whenComplete(
+    Callbacks.whenComplete(
+        preparation,
         (done, failure) ->
             loop.execute(
                 () -> {
@@ -186,7 +189,7 @@ public abstract class SteppedContainer implements Container {
     }
     startAsked = true;
     beginPrepare();
-    prepared.whenComplete((done, failure) -> loop.execute(this::launch));
+    Callbacks.whenComplete(prepared, (done, failure) -> loop.execute(this::launch));
   }
 
   private void launch() {
@@ -194,21 +197,21 @@ public abstract class SteppedContainer implements Container {
       return;
     }
     launched = true;
-    safely(this::doStart)
-        .whenComplete(
-            (status, failure) ->
-                loop.execute(
-                    () -> {
-                      if (failure != null) {
-                        neverStarts(cause(failure));
-                        return;
-                      }
-                      running = true;
-                      started.complete(status);
-                      if (stopWanted()) {
-                        end();
-                      }
-                    }));
+    Callbacks.whenComplete(
+        safely(this::doStart),
+        (status, failure) ->
+            loop.execute(
+                () -> {
+                  if (failure != null) {
+                    neverStarts(cause(failure));
+                    return;
+                  }
+                  running = true;
+                  started.complete(status);
+                  if (stopWanted()) {
+                    end();
+                  }
+                }));
   }
 
   private void beginStop(Duration grace) {
@@ -284,21 +287,23 @@ public abstract class SteppedContainer implements Container {
     }
     removeAsked = true;
     beginStop(Duration.ZERO);
-    stopped.whenComplete(
+    Callbacks.whenComplete(
+        stopped,
         (done, failure) ->
-            preparation.whenComplete((also, failed) -> loop.execute(this::finishRemove)));
+            Callbacks.whenComplete(
+                preparation, (also, failed) -> loop.execute(this::finishRemove)));
   }
 
   private void finishRemove() {
-    safely(this::doRemove)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                removed.complete(null);
-              } else {
-                removed.completeExceptionally(cause(failure));
-              }
-            });
+    Callbacks.whenComplete(
+        safely(this::doRemove),
+        (done, failure) -> {
+          if (failure == null) {
+            removed.complete(null);
+          } else {
+            removed.completeExceptionally(cause(failure));
+          }
+        });
   }
 
   private boolean stopWanted() {

@@ -20,6 +20,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -228,15 +229,15 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
             stretched,
             () -> {
               if (!runtime.isPoweredOff()) {
-                step.get()
-                    .whenComplete(
-                        (value, failure) -> {
-                          if (failure == null) {
-                            later.complete(value);
-                          } else {
-                            later.completeExceptionally(failure);
-                          }
-                        });
+                Callbacks.whenComplete(
+                    step.get(),
+                    (value, failure) -> {
+                      if (failure == null) {
+                        later.complete(value);
+                      } else {
+                        later.completeExceptionally(failure);
+                      }
+                    });
               }
             });
     return later;

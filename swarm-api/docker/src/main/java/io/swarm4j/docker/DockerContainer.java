@@ -20,6 +20,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.time.internal.Callbacks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -551,7 +552,8 @@ final class DockerContainer extends SteppedContainer {
   @Override
   public AutoCloseable logs(LogOptions options, LogSink sink) {
     LateReading reading = new LateReading();
-    readable.thenAccept(
+    Callbacks.thenAccept(
+        readable,
         container -> {
           if (container.isPresent()) {
             reading.begin(new ContainerLogReading(runtime, logSource, options, sink));

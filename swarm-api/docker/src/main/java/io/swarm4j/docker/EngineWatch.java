@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.EventType;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.Closeable;
 import java.time.Duration;
 import java.time.Instant;
@@ -308,23 +309,23 @@ final class EngineWatch implements AutoCloseable {
    * cannot distinguish a hung engine from an idle one.
    */
   private void ping() {
-    work.callWithin(
-            signsOfLife,
-            () -> {
-              engine.ping();
-              return "";
-            },
-            () -> "no answer within " + signsOfLife.toMillis() / 1000.0 + " s")
-        .handle((late, failure) -> failure == null ? late : EngineFailures.text(failure))
-        .thenAccept(
-            trouble -> {
-              if (!trouble.isEmpty()) {
-                outOfReach(trouble);
-              } else if (outage().isPresent() && hasStream()) {
-                work.execute(this::inReach);
-              }
-              loop.execute(this::planPing);
-            });
+    Callbacks.thenAccept(
+        work.callWithin(
+                signsOfLife,
+                () -> {
+                  engine.ping();
+                  return "";
+                },
+                () -> "no answer within " + signsOfLife.toMillis() / 1000.0 + " s")
+            .handle((late, failure) -> failure == null ? late : EngineFailures.text(failure)),
+        trouble -> {
+          if (!trouble.isEmpty()) {
+            outOfReach(trouble);
+          } else if (outage().isPresent() && hasStream()) {
+            work.execute(this::inReach);
+          }
+          loop.execute(this::planPing);
+        });
   }
 
   private boolean hasStream() {

@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -82,11 +83,10 @@ final class HostCheckTimer {
     running = true;
     pending.set(false);
     // Read this before the check runs, so that the check covers any change that was not reported.
-    boolean told = listening.getAsBoolean();
-    var unused =
-        CompletableFuture.completedFuture(null)
-            .thenCompose(now -> check.get())
-            .whenComplete((found, failure) -> loop.execute(() -> end(told && failure == null)));
+    boolean told = listening.getAsBoolean(); // first: a change before that is left to this check
+    Callbacks.whenComplete(
+        CompletableFuture.completedFuture(null).thenCompose(now -> check.get()),
+        (found, failure) -> loop.execute(() -> end(told && failure == null)));
   }
 
   private void end(boolean upToDate) {

@@ -12,6 +12,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.time.internal.Callbacks;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
@@ -170,7 +171,7 @@ final class KernelNetworking implements ContainerNetworking {
     ours.removeIf(name -> !name.startsWith(KernelDocker.NETWORK_PREFIX));
     used.put(task, ours);
     if (pid > 0 && !ours.isEmpty()) {
-      node.thenAccept(present -> present.started(task, NetworkNamespace.ofProcess(pid)));
+      Callbacks.thenAccept(node, present -> present.started(task, NetworkNamespace.ofProcess(pid)));
     }
   }
 
@@ -196,7 +197,7 @@ final class KernelNetworking implements ContainerNetworking {
    * blocks.
    */
   void networksChanged() {
-    node.thenAccept(KernelNode::restoreBridges);
+    Callbacks.thenAccept(node, KernelNode::restoreBridges);
     synchronized (survey) { // The lock keeps an older listing from replacing a newer one.
       try {
         host.engineNetworks(
@@ -221,7 +222,7 @@ final class KernelNetworking implements ContainerNetworking {
    * proxy can reach them. See {@link KernelNode#proxied}.
    */
   void proxied(TaskId task, Set<Integer> ports) {
-    node.thenAccept(present -> present.proxied(task, ports));
+    Callbacks.thenAccept(node, present -> present.proxied(task, ports));
   }
 
   /**
@@ -262,7 +263,7 @@ final class KernelNetworking implements ContainerNetworking {
 
   @Override
   public synchronized void detach(TaskId task) {
-    node.thenAccept(present -> present.ended(task));
+    Callbacks.thenAccept(node, present -> present.ended(task));
     unused.addAll(Objects.requireNonNullElse(used.remove(task), Set.of()));
     removeUnused();
   }
@@ -279,8 +280,8 @@ final class KernelNetworking implements ContainerNetworking {
   private void removeUnused() {
     used.values().forEach(unused::removeAll);
     // A network that cannot be removed is retried when the next task is attached or detached.
-    if (unused.removeIf(networks::remove)) {
-      node.thenAccept(KernelNode::restoreBridges);
+    if (unused.removeIf(networks::remove)) { // what stays is tried with the next task
+      Callbacks.thenAccept(node, KernelNode::restoreBridges);
     }
   }
 

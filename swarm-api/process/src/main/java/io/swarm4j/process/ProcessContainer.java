@@ -29,6 +29,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -187,7 +188,7 @@ final class ProcessContainer extends SteppedContainer {
         CompletableFuture.allOf(
             pump(started.getInputStream(), extension.output(log.writer(Stream.STDOUT))),
             pump(started.getErrorStream(), extension.output(log.writer(Stream.STDERR))));
-    started.onExit().thenAccept(done -> work.execute(() -> ended(done, output)));
+    Callbacks.thenAccept(started.onExit(), done -> work.execute(() -> ended(done, output)));
     if (context.service().mode().isJob()) {
       LastUsage.follow(this, loop(), started::isAlive);
     }

@@ -15,6 +15,7 @@ import io.swarm4j.store.seal.SealedState;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -213,13 +214,13 @@ public final class DurableLog implements Log {
                 snapshotLater(open, target);
               }
             });
-    var unused =
-        written.whenComplete(
-            (index, failure) -> {
-              if (failure instanceof StorageException why) {
-                target.failed(why);
-              }
-            });
+    Callbacks.whenComplete(
+        written,
+        (index, failure) -> {
+          if (failure instanceof StorageException why) {
+            target.failed(why);
+          }
+        });
     open.append(entry.term(), bytes, written);
     return committed;
   }

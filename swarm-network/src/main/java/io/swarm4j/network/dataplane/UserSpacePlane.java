@@ -23,6 +23,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -389,7 +390,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
 
   private CompletionStage<@Nullable Void> named() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    var unused = names.settled().thenRun(() -> done.complete(null));
+    Callbacks.thenRun(names.settled(), () -> done.complete(null));
     if (closed) {
       done.complete(null);
     } else if (!done.isDone()) {

@@ -11,6 +11,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.LoopThreads;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The server owns its sockets, a cache of answers, and one daemon thread on which it handles all
  * queries. This class is thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 public final class DnsServer implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -229,7 +231,8 @@ public final class DnsServer implements AutoCloseable {
                   }
                   udp.close();
                   if (address.getPort() == 0 && tries > 1) {
-                    open(address, networks, failures, tries - 1).thenRun(() -> done.complete(null));
+                    Callbacks.thenRun(
+                        open(address, networks, failures, tries - 1), () -> done.complete(null));
                   } else {
                     failures.add(new Failure(address, new IOException(opened.cause())));
                     done.complete(null);

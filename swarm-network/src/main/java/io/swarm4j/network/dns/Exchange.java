@@ -4,6 +4,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.network.dns.Responder.Fallback;
+import io.swarm4j.time.internal.Callbacks;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -79,12 +80,14 @@ final class Exchange {
     }
     ByteBuffer copy = ByteBuffer.allocate(query.limit()).put(0, query, 0, query.limit());
     postponed++;
-    ready.whenCompleteAsync(
-        (done, failure) -> {
-          postponed--;
-          later.accept(copy);
-        },
-        loop);
+    Callbacks.whenComplete(
+        ready,
+        (done, failure) ->
+            loop.execute(
+                () -> {
+                  postponed--;
+                  later.accept(copy);
+                }));
     return true;
   }
 

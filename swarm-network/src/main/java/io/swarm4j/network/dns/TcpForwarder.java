@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Forwards DNS queries to upstream servers over TCP, with a new connection for each query. An
  * instance is confined to one event loop.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel whose write fails.
 final class TcpForwarder {
   private static final int TIMEOUT_SECONDS = 5;
   private static final int MAX_IN_PROGRESS = 256;

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  * <p>To bound its resources, the listener closes connections beyond a limit, closes idle
  * connections after ten seconds, and stops reading from a client that does not read its replies.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel whose write fails.
 final class TcpListener {
   private static final int IDLE_SECONDS = 10;
   private static final int MAX_CONNECTIONS = 512;

@@ -14,6 +14,7 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,7 +101,8 @@ final class OutcomeWait {
 
   private void begin() {
     Timer limit = loop.schedule(timeout, this::timeIsOver);
-    result.whenComplete(
+    Callbacks.whenComplete(
+        result,
         (outcomes, failure) -> {
           limit.cancel();
           loop.execute(this::end);

@@ -14,6 +14,7 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -196,9 +197,10 @@ public final class Watches {
   }
 
   /** Registers a future to be failed if the swarm is closed before the future completes. */
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   public void untilClosed(CompletableFuture<?> wait) {
     waits.add(wait);
-    wait.whenComplete((value, failure) -> waits.remove(wait));
+    Callbacks.whenComplete(wait, (value, failure) -> waits.remove(wait));
     if (closed.get()) {
       giveUp(wait);
     }

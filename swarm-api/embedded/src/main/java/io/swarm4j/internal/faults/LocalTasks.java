@@ -5,6 +5,7 @@ import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.time.internal.Callbacks;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +47,7 @@ final class LocalTasks {
         new LocalTask(context.task().id(), peer, TaskAddresses.assigned(context), container);
     live.put(task.id(), task);
     task.addresses().forEach(address -> byAddress.put(address, task));
-    var unused = container.exit().whenComplete((exit, failure) -> ended(task));
+    Callbacks.whenComplete(container.exit(), (exit, failure) -> ended(task));
   }
 
   private void ended(LocalTask task) {

@@ -9,6 +9,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.time.internal.Callbacks;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,17 +54,15 @@ final class ObservedRuntime implements Runtime {
   public Container create(TaskContext task) {
     Container container = runtime.create(task);
     containers.put(container.task(), container);
-    var unused =
-        container
-            .exit()
-            .whenComplete(
-                (exit, failure) -> {
-                  // While there is no agent, keep the container, so that the next agent can report
-                  // its exit.
-                  if (!orphaned) {
-                    containers.remove(container.task(), container);
-                  }
-                });
+    Callbacks.whenComplete(
+        container.exit(),
+        (exit, failure) -> {
+          // While there is no agent, keep the container, so that the next agent can report
+          // its exit.
+          if (!orphaned) {
+            containers.remove(container.task(), container);
+          }
+        });
     tasks.add(node, task, container);
     return container;
   }

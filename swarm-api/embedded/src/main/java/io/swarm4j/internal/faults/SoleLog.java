@@ -5,6 +5,7 @@ import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.time.internal.Callbacks;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,7 +54,7 @@ final class SoleLog implements Log, Log.Replica {
       leading = false;
       replica().leadershipLost();
     } else if (wanted && !leading && !lastWrite.toCompletableFuture().isDone()) {
-      var unused = lastWrite.whenComplete((done, failure) -> adjust());
+      Callbacks.whenComplete(lastWrite, (done, failure) -> adjust());
     } else if (wanted && !leading) {
       leading = true;
       replica().leadershipGained(term);

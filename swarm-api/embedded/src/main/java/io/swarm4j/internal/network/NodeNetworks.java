@@ -12,6 +12,7 @@ import io.swarm4j.network.dataplane.FrontendPlan;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -121,11 +122,12 @@ public final class NodeNetworks implements ManagerNetwork {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     Duration fanOut = lag.isZero() ? lag : ManagerNetwork.fanOut(views.get());
     Runnable finish = () -> done.complete(null);
-    CompletableFuture.allOf(
+    Callbacks.thenRun(
+        CompletableFuture.allOf(
             all.stream()
                 .map(network -> network.inForce(revision).toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
-        .thenRun(lag.isZero() ? finish : () -> loop.schedule(lag.plus(fanOut), finish));
+                .toArray(CompletableFuture[]::new)),
+        lag.isZero() ? finish : () -> loop.schedule(lag.plus(fanOut), finish));
     loop.schedule(WITHDRAWAL_LEASE.plus(fanOut), finish);
     return done;
   }

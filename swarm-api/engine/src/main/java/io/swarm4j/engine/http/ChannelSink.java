@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A {@link Sink} that writes to a Netty channel, either as HTTP chunks or as raw bytes. */
+@SuppressWarnings(
+    "FutureReturnValueIgnored") // Closing the channel, now or later, needs no handling.
 final class ChannelSink implements Sink {
   private final Channel channel;
   private final boolean chunks;

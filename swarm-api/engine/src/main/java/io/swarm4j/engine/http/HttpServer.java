@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each connection is bound to one worker thread, so a handler that blocks delays the other
  * connections of that thread. This class is thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 public final class HttpServer implements AutoCloseable {
   private static final int IO_THREADS = 2;
   private static final int WORKERS = 4;

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * An HTTP client for one {@link Peer}, which opens a new connection for each request. This class is
  * thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 public final class PeerClient implements AutoCloseable {
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_LINE_LENGTH = 1 << 20;
@@ -139,7 +140,10 @@ public final class PeerClient implements AutoCloseable {
                 connected -> {
                   if (connected.isSuccess()) {
                     connected.channel().config().setAutoRead(true);
-                    connected.channel().writeAndFlush(request);
+                    connected
+                        .channel()
+                        .writeAndFlush(request)
+                        .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
                   } else {
                     request.release();
                     failing.completeExceptionally(

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the previous bytes were written, which provides backpressure. Both channels must use the same
  * event loop.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel whose write fails.
 final class Pump extends ChannelInboundHandlerAdapter {
   private final Queue<ByteBuf> early = new ArrayDeque<>();
   private @Nullable Channel target;

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 /**
  * Passes the bytes that a client sends over a hijacked connection to a {@link Response.Incoming}.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 final class RawReader extends SimpleChannelInboundHandler<ByteBuf> {
   private final Response.Incoming incoming;
   private final ChannelSink out;

@@ -18,6 +18,7 @@ import java.util.Map;
  * are copied without being parsed, so any body or protocol works. The connection closes after the
  * response or, for an upgraded connection, when the stream ends.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 final class Relay {
   private Relay() {}
 
@@ -44,7 +45,10 @@ final class Relay {
                     refuse(client, peer, connected.cause());
                     return;
                   }
-                  connected.channel().write(head(request));
+                  connected
+                      .channel()
+                      .write(head(request))
+                      .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
                   toClient.open(connected.channel(), client);
                   toPeer.open(client, connected.channel());
                   if (!client.isActive()) {

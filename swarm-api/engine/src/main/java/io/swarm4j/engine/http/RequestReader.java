@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -47,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * memory for each connection, but rules out pipelining: a connection that sends a request early is
  * closed after the current response.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * The headers that the checks against cross-origin requests and DNS rebinding use. They are
@@ -150,9 +152,11 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     head = request;
     body = Unpooled.EMPTY_BUFFER;
     if (HttpUtil.is100ContinueExpected(request)) {
-      context.writeAndFlush(
-          new DefaultFullHttpResponse(
-              HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
+      context
+          .writeAndFlush(
+              new DefaultFullHttpResponse(
+                  HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER))
+          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
   }
 

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the response to one request to the client's channel. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 final class ResponseWriter {
   private final ChannelHandlerContext context;
   private final HttpRequest request;
@@ -92,7 +93,7 @@ final class ResponseWriter {
       response.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
     }
     HttpUtil.setKeepAlive(response, keep);
-    context.write(response);
+    context.write(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     ChannelSink out = new ChannelSink(context.channel(), true, keep ? next : context::close);
     sink = out;
     try {

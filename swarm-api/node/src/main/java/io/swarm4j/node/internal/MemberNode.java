@@ -61,6 +61,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -541,7 +542,7 @@ public final class MemberNode implements AutoCloseable {
       return;
     }
     CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
-    first.thenRun(() -> meet(part));
+    Callbacks.thenRun(first, () -> meet(part));
     part.leads().thenRun(() -> agentLoop.execute(() -> first.complete(null)));
     agentLoop.schedule(ALONE_LIMIT, () -> first.complete(null));
   }
@@ -559,7 +560,7 @@ public final class MemberNode implements AutoCloseable {
     if (closed) {
       return;
     }
-    var unused = inUse.thenRun(agent::start);
+    Callbacks.thenRun(inUse, agent::start);
     endDrain();
     if (part != null) {
       supervisor.announceUntilHeard(part);

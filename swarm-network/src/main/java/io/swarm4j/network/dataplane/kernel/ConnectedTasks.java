@@ -2,6 +2,7 @@ package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,7 +70,7 @@ final class ConnectedTasks {
         () -> {
           CompletableFuture<Void> shared =
               contains(task) ? NOW : awaited.computeIfAbsent(task, this::withinPatience);
-          shared.thenRun(() -> done.complete(null));
+          Callbacks.thenRun(shared, () -> done.complete(null));
         });
     return done;
   }

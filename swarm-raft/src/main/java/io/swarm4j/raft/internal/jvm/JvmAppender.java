@@ -1,5 +1,6 @@
 package io.swarm4j.raft.internal.jvm;
 
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.UUID;
@@ -172,7 +173,7 @@ final class JvmAppender extends LogAppenderBase {
     } catch (IOException | RuntimeException refused) {
       sent = CompletableFuture.failedFuture(refused);
     }
-    var unused = sent.whenComplete((reply, failure) -> ended(request, reply, failure));
+    Callbacks.whenComplete(sent, (reply, failure) -> ended(request, reply, failure));
   }
 
   private void ended(

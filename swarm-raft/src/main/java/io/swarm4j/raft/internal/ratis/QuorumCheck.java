@@ -1,6 +1,7 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -96,18 +97,17 @@ public final class QuorumCheck {
       AtomicInteger agreeing = new AtomicInteger();
       AtomicInteger possible = new AtomicInteger(members.size());
       for (RaftPeer member : members) {
-        var unused =
-            termOf(member)
-                .thenAccept(
-                    answer -> {
-                      if (answer == term) {
-                        if (agreeing.incrementAndGet() == needed) {
-                          result.complete(null);
-                        }
-                      } else if (possible.decrementAndGet() < needed) {
-                        result.completeExceptionally(unconfirmed());
-                      }
-                    });
+        Callbacks.thenAccept(
+            termOf(member),
+            answer -> {
+              if (answer == term) {
+                if (agreeing.incrementAndGet() == needed) {
+                  result.complete(null);
+                }
+              } else if (possible.decrementAndGet() < needed) {
+                result.completeExceptionally(unconfirmed());
+              }
+            });
       }
       return result;
     }

@@ -14,6 +14,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -158,16 +159,14 @@ public final class Callers implements AutoCloseable {
     }
     CompletableFuture<View> state = inTime(() -> access.swarm().view());
     for (Grant grant : due) {
-      var unused =
-          state
-              .thenCompose(view -> identifyAgain(grant.credential(), view))
-              .whenComplete(
-                  (identity, failure) -> {
-                    if (!grant.identity().equals(identity)) {
-                      streams.abort(grant);
-                    }
-                    checking.remove(grant);
-                  });
+      Callbacks.whenComplete(
+          state.thenCompose(view -> identifyAgain(grant.credential(), view)),
+          (identity, failure) -> {
+            if (!grant.identity().equals(identity)) {
+              streams.abort(grant);
+            }
+            checking.remove(grant);
+          });
     }
   }
 

@@ -70,6 +70,8 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
     }
   }
 
+  @SuppressWarnings(
+      "FutureReturnValueIgnored") // The future only reports that the connection has closed.
   private void admit(ChannelHandlerContext context, Channel connection) {
     SocketAddress client = connection.remoteAddress();
     Runnable end = () -> endTurn(context, client);

@@ -5,6 +5,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -72,15 +73,16 @@ public final class LeaderCalls implements AutoCloseable {
    *     io.swarm4j.model.SwarmException} if the leader rejects the call, and with {@link
    *     UnavailableException} if no leader is found in time or this node is closed
    */
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   public <Q, A> CompletionStage<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
     Attempt<Q, A> attempt = new Attempt<>(method, request, MonotonicTime.now(loop).plus(limit));
     underWay.add(attempt.answer);
-    var unused =
-        attempt.answer.whenComplete(
-            (value, failure) -> {
-              underWay.remove(attempt.answer);
-              attempt.open.forEach(call -> call.cancel(false));
-            });
+    Callbacks.whenComplete(
+        attempt.answer,
+        (value, failure) -> {
+          underWay.remove(attempt.answer);
+          attempt.open.forEach(call -> call.cancel(false));
+        });
     if (closed) {
       attempt.answer.completeExceptionally(closed());
     } else {

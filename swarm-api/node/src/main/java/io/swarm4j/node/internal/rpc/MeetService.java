@@ -9,6 +9,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Greeting;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Reply;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ToMember;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -72,17 +73,14 @@ public final class MeetService implements ServerCallHandler<ToMember, FromMember
           refuse(call);
           return;
         }
-        var unused =
-            CompletableFuture.completedFuture(message.greeting())
-                .thenCompose(replies)
-                .whenComplete(
-                    (reply, failure) -> {
-                      if (failure == null) {
-                        call.sendMessage(new FromMember(nonce, reply, proof));
-                      }
-                      call.close(
-                          failure == null ? Status.OK : GrpcErrors.of(failure), new Metadata());
-                    });
+        Callbacks.whenComplete(
+            CompletableFuture.completedFuture(message.greeting()).thenCompose(replies),
+            (reply, failure) -> {
+              if (failure == null) {
+                call.sendMessage(new FromMember(nonce, reply, proof));
+              }
+              call.close(failure == null ? Status.OK : GrpcErrors.of(failure), new Metadata());
+            });
       }
     };
   }
