@@ -68,6 +68,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <immutables.version>2.10.1</immutables.version>
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.3.0</jackson3.version>
     <jmh.version>1.37</jmh.version>
@@ -102,14 +103,24 @@
 
     <!--
       The checks of Error Prone that are switched off. Every other warning fails the profile "full".
-        JavaLangClash         The released API has types such as Record and Process in its own packages.
-        MissingSummary        doclint checks the Javadoc that users read, and private comments may consist of tags.
-        EffectivelyPrivate    Members of private classes keep "public" where they mirror an API.
-        StringSplitter        The fix that it suggests needs Guava, which the core must not depend on.
-        AnnotateFormatMethod  The annotation would add Error Prone to the class path of users.
-        InlineMeSuggester     The same holds for @InlineMe.
+        JavaLangClash            The released API has types such as Record and Process in its own packages.
+        MissingSummary           doclint checks the Javadoc that users read, and private comments may consist of tags.
+        EffectivelyPrivate       Members of private classes keep "public" where they mirror an API.
+        StringSplitter           The fix that it suggests needs Guava, which the core must not depend on.
+        AnnotateFormatMethod     The annotation would add Error Prone to the class path of users.
+        InlineMeSuggester        @InlineMe would add Error Prone to the class path of users.
+        InvalidParam             It mistakes other names in {@code} for misspelled parameters; doclint checks @param.
+        InvalidBlockTag          It does not know @hidden; doclint checks the tags.
+        EnumOrdinal              Ordinals only index tables in memory. Stored enums have explicit tags.
+        ArrayRecordComponent     Records carry bytes without a copy. Those that are compared define equals.
+        AddressSelection         It objects to literal loopback addresses, which resolve to one address.
+        CanonicalDuration        Related durations are easier to compare in the same unit.
+        BadImport                Short nested names are clear in the few files that import them.
+        NonApiType               Private helpers return TreeSet to show that the order matters.
+        StringConcatToTextBlock  Protocol texts and YAML in tests need visible line ends.
+      Tests may also ignore futures, because they start an operation and then assert its effects.
     -->
-    <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF</errorprone.off>
+    <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidParam:OFF -Xep:InvalidBlockTag:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:CanonicalDuration:OFF -Xep:BadImport:OFF -Xep:NonApiType:OFF -Xep:StringConcatToTextBlock:OFF</errorprone.off>
     <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/full/generated-(test-)?sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</errorprone>
 
     <!-- plugins -->
@@ -515,6 +526,12 @@
 
       <!-- compile time only -->
       <dependency>
+        <!-- The compiler warns without the annotations that docker-java's classes carry. -->
+        <groupId>org.immutables</groupId>
+        <artifactId>value-annotations</artifactId>
+        <version>${immutables.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -897,7 +914,7 @@
                   <compilerArgs combine.self="override">
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>${errorprone} -Xep:NullAway:OFF</arg>
+                    <arg>${errorprone} -Xep:NullAway:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -1100,6 +1117,8 @@
       <properties>
         <errorprone.version>2.52.0</errorprone.version>
         <nullaway.version>0.14.3</nullaway.version>
+        <!-- The newer Error Prone has more checks than the one that CI runs on JDK 17, so its warnings only inform. -->
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
     </profile>
     <profile>

@@ -14,7 +14,10 @@ final class SimulateProgress {
   private static final long PLAIN_NANOS = 10_000_000_000L;
 
   private final PrintStream out = System.err;
+
+  @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs JDK 22.
   private final boolean terminal = System.console() != null;
+
   private final int all;
   private final long begin = System.nanoTime();
   private long drawn = begin;

@@ -482,6 +482,7 @@ class SecretsTest {
   }
 
   @Test
+  @SuppressWarnings("JdkObsolete") // Several threads append to the buffer.
   void clearTextIsInNoLogEventTraceOrException() {
     String clear = "clear-text-7f3a91";
     ListAppender<ILoggingEvent> logged = new ListAppender<>();

@@ -55,6 +55,7 @@ final class SchemaChanges {
    * Checks whether two types have the same structure. As a side effect, compares their parts and
    * records any incompatibilities.
    */
+  @SuppressWarnings("ReferenceEquality") // Identity only checks that both are null.
   private boolean isSame(String type, String now) {
     List<String> old = tokens(type);
     List<String> young = tokens(now);
@@ -65,7 +66,7 @@ final class SchemaChanges {
       Shape was = before.types().get(old.get(i));
       Shape is = after.types().get(young.get(i));
       boolean fits =
-          was == null || is == null
+          (was == null || is == null)
               ? was == is && old.get(i).equals(young.get(i))
               : was.kind() == is.kind();
       if (!fits) {

@@ -81,6 +81,7 @@ class EngineFaultsTest {
     ANSWER_LOST(Fate.LOSE_ANSWER),
     ANSWER_BROKEN_OFF(Fate.HALVE_ANSWER);
 
+    @SuppressWarnings("ImmutableEnumChecker") // A fate has no mutable state.
     private final Fate fate;
 
     Cut(Fate fate) {

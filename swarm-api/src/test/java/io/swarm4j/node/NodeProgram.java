@@ -204,7 +204,7 @@ public final class NodeProgram {
               .collect(Collectors.joining(","));
       case "gone" -> String.valueOf(becomes(words.get(1), Node.NodeState.DOWN));
       case "ready" -> String.valueOf(becomes(words.get(1), Node.NodeState.READY));
-      case "settled" -> String.valueOf(settled(words.get(1), Integer.parseInt(words.get(2))));
+      case "settled" -> String.valueOf(settled(Integer.parseInt(words.get(2))));
       default -> throw new IllegalArgumentException("what is " + words + "?");
     };
   }
@@ -242,7 +242,7 @@ public final class NodeProgram {
    * Waits until all nodes are ready, the expected number of tasks is running, and no task is
    * starting or stopping. Returns false after the timeout.
    */
-  private boolean settled(String service, int replicas) {
+  private boolean settled(int replicas) {
     return node.swarm()
         .await(
             view ->

@@ -41,6 +41,7 @@ public final class OutdatedTasks {
     return differs(state, service.forSlot(task.slot()), task);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is a fast path.
   private static boolean differs(State state, Service service, Task task) {
     if (task.specVersion() == service.specVersion()) {
       return false;

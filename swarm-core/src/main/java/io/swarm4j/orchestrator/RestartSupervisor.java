@@ -76,6 +76,7 @@ public final class RestartSupervisor implements Reconciler {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The task is an element of the same list.
   private void recall(Transaction tx, Service service, SlotKey slot, List<Task> tasks) {
     tasks.sort(Takeovers.OLDEST_FIRST);
     Task newest = tasks.get(tasks.size() - 1);

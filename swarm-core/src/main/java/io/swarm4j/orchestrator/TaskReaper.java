@@ -162,6 +162,7 @@ public final class TaskReaper implements Reconciler {
         && (task.state().isTerminal() || task.state().isBefore(TaskState.ASSIGNED));
   }
 
+  @SuppressWarnings("ReferenceEquality") // The task is an element of the same list.
   private static void trim(Transaction tx, @Nullable Service service, List<Task> tasks, int limit) {
     if (tasks.size() <= limit) {
       return;

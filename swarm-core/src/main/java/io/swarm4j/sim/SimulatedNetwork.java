@@ -74,6 +74,7 @@ public final class SimulatedNetwork {
   }
 
   /** Reverses {@link #mute} and {@link #deafen} for a machine. */
+  @SuppressWarnings("ShortCircuitBoolean") // Every operand must be evaluated.
   public void reconnect(String machine) {
     change(mute.remove(machine) | deaf.remove(machine));
   }

@@ -50,6 +50,7 @@ final class TaskTable implements TaskIndex {
     return tasks.size();
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is a fast path; moveNode calls equals.
   void put(Task task) {
     Task before = tasks.put(task.id(), task);
     if (before == null) {

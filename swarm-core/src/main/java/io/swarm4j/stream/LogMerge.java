@@ -89,7 +89,7 @@ final class LogMerge<T> {
     }
 
     private void fallSilent(boolean isSilent) {
-      if (isSilent && !ended ? silent.add(this) : silent.remove(this)) {
+      if ((isSilent && !ended) ? silent.add(this) : silent.remove(this)) {
         behind += caughtUp ? 0 : isSilent ? 1 : -1;
       }
     }

@@ -57,7 +57,7 @@ public final class Ids {
     if (inBatch == 0) {
       batch = chance.nextLong() & ~TaskId.BATCH_MASK;
     }
-    long lo = chance.nextLong() << Integer.SIZE | (int) batch & 0xFFFF_FFFFL | inBatch;
+    long lo = (chance.nextLong() << Integer.SIZE) | ((int) batch & 0xFFFF_FFFFL) | inBatch;
     inBatch = inBatch + 1 & TaskId.BATCH_MASK;
     return new TaskId(chance.nextLong(), lo);
   }

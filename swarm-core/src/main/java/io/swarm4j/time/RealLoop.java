@@ -164,6 +164,7 @@ final class RealLoop implements Loop {
     }
   }
 
+  @SuppressWarnings("WaitNotInLoop") // The caller loops.
   private void await(long nanos) {
     try {
       if (nanos == Long.MAX_VALUE) {

@@ -132,7 +132,7 @@ class FeatureGateTest {
     RecordCodec codec = RecordCodec.create();
     byte[] bytes = codec.encode(StoreObject.class, NEW);
     assertThat(bytes[bytes.length - 1]).isEqualTo((byte) (2 * FeatureLevel.LATEST));
-    bytes[bytes.length - 1] += 2;
+    bytes[bytes.length - 1] = (byte) (bytes[bytes.length - 1] + 2);
 
     assertThatThrownBy(() -> codec.decode(StoreObject.class, bytes))
         .isInstanceOf(CorruptDataException.class)

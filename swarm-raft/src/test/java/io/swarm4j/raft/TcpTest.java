@@ -106,6 +106,7 @@ class TcpTest {
   }
 
   @Test
+  @SuppressWarnings("ThreadPriorityCheck") // The loop waits for another thread.
   void onlyALeaderIsConfirmedAndOnlyByTheAnswersOfAMajority() throws Exception {
     group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));
     found("a");

@@ -97,6 +97,7 @@ final class TaskIndex {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is a fast path.
   private static boolean same(TaskId a, TaskId b) {
     return a == b || (a.lo() == b.lo() && a.hi() == b.hi());
   }

@@ -123,7 +123,7 @@ public final class PlacementBench {
 
   private static ServiceSpec reserving(int i, Placement placement, GenericResource... generic) {
     Resources reserved =
-        new Resources((1 + i % 5) * 50_000_000L, (1 + i % 4) * 64L << 20, List.of(generic));
+        new Resources((1 + i % 5) * 50_000_000L, (1 + i % 4) * (64L << 20), List.of(generic));
     return ServiceSpec.builder()
         .name("s" + i)
         .task(

@@ -103,7 +103,7 @@ class PlacementRulesTest {
                 .seed(seed)
                 .strategy(strategy)
                 .filter(pickyFilter())
-                .scorer((spec, usage) -> seedless(usage), seed % 2)
+                .scorer((spec, usage) -> seedless(usage), (double) (seed % 2))
                 .build();
         PlacementEngine together = PlacementEngine.of(swarm.view, options);
         PlacementEngine oneByOne = PlacementEngine.of(swarm.view, options);

@@ -39,6 +39,7 @@ final class PlainPlacement {
   }
 
   /** Chooses a node for the task and counts the task there. Returns null if no node fits. */
+  @SuppressWarnings("UnusedVariable") // The first comparator treats all nodes as equal.
   NodeId place(Task task) {
     ServiceSpec spec = view.specOf(task);
     seen.add(task.serviceId());

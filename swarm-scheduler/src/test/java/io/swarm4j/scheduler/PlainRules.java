@@ -31,7 +31,7 @@ final class PlainRules {
   private final ServiceSpec spec;
   private final PlainPlacement placement;
   private final Map<String, Map<String, Integer>> counts = new HashMap<>();
-  private final Map<Node, Integer> wishes = new IdentityHashMap<>();
+  private final IdentityHashMap<Node, Integer> wishes = new IdentityHashMap<>();
 
   /**
    * Creates the rules for placing one task.

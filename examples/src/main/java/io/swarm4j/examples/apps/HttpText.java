@@ -62,8 +62,8 @@ record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
 
   private static boolean isOver(CharSequence head) {
     int end = head.length();
-    return end >= 2 && head.charAt(end - 2) == '\n'
-        || end >= 3 && head.charAt(end - 2) == '\r' && head.charAt(end - 3) == '\n';
+    return (end >= 2 && head.charAt(end - 2) == '\n')
+        || (end >= 3 && head.charAt(end - 2) == '\r' && head.charAt(end - 3) == '\n');
   }
 
   private static int length(String text) throws ProtocolException {

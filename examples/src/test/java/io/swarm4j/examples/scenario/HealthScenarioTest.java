@@ -178,7 +178,7 @@ class HealthScenarioTest extends ScenarioTest {
       try {
         return lab.get(nodes.get((request + i) % nodes.size()), 8080, "/customer/1").status();
       } catch (IOException dead) {
-        continue;
+        // The task did not answer, so the loop tries again.
       }
     }
     return 0;

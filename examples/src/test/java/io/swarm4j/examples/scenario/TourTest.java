@@ -72,7 +72,7 @@ class TourTest {
         found.add(probe.getLocalPort());
         found.add(next.getLocalPort());
       } catch (IOException taken) {
-        continue;
+        // The port is in use, so the loop tries the next one.
       }
     }
     List<Integer> all = List.copyOf(found);

@@ -304,6 +304,7 @@ final class EngineContainers {
   }
 
   /** Returns the last five lines of a container's log, with stdout and stderr interleaved. */
+  @SuppressWarnings("JdkObsolete") // Another thread appends to the buffer.
   String lastWords(String id) throws InterruptedException {
     StringBuffer words = new StringBuffer();
     EngineStream<Frame> reading =

@@ -148,7 +148,7 @@ final class HijackedStream implements AutoCloseable {
     return (header[4] & 0xff) << 24
         | (header[5] & 0xff) << 16
         | (header[6] & 0xff) << 8
-        | header[7] & 0xff;
+        | (header[7] & 0xff);
   }
 
   @Override

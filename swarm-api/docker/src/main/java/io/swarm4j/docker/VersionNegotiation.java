@@ -49,6 +49,7 @@ final class VersionNegotiation {
    * @throws UnavailableException if the engine's API version is too old
    * @throws RuntimeException if the engine does not answer
    */
+  @SuppressWarnings("ReferenceEquality") // The unknown version is a singleton.
   void ping() {
     try (Response response = http.execute(get("/_ping"))) {
       if (response.getStatusCode() != 200) {

@@ -31,6 +31,7 @@ final class Origins {
    * Returns whether the given position is the fallback that is used for fields without a position
    * of their own.
    */
+  @SuppressWarnings("ReferenceEquality") // Equal values can stand at different places.
   boolean isWhole(Value place) {
     return place == whole;
   }

@@ -504,7 +504,9 @@ enum Defect {
     }
   };
 
+  @SuppressWarnings("ImmutableEnumChecker") // A scenario has no mutable state.
   private final Scenario scenario;
+
   private final long firstSeed;
   private final String rule;
 

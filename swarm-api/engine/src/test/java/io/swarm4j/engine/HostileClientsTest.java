@@ -132,7 +132,7 @@ class HostileClientsTest {
       socket
           .getOutputStream()
           .write(
-              ("POST /services/create HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{")
+              "POST /services/create HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{"
                   .getBytes(US_ASCII));
       String answer = new String(socket.getInputStream().readAllBytes(), US_ASCII);
       assertThat(answer).startsWith("HTTP/1.1 408").contains("did not arrive");

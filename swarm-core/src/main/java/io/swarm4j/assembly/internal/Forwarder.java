@@ -173,6 +173,7 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     private void ended() {
       results.remove(result);
       manager

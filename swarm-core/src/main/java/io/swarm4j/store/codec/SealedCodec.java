@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SealedCodec extends ValueCodec {
   private final Class<?> type;
-  private final Map<Class<?>, Leaf> byClass = new IdentityHashMap<>();
+  private final IdentityHashMap<Class<?>, Leaf> byClass = new IdentityHashMap<>();
   private SortedMap<Integer, Leaf> byTag = new TreeMap<>();
 
   SealedCodec(Class<?> type) {

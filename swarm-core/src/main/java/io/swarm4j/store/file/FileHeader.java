@@ -29,7 +29,9 @@ record FileHeader(Kind kind, long index, long term) {
     SEGMENT("SW4J-LOG", "a segment of a Swarm4J log"),
     SNAPSHOT("SW4J-SNP", "a Swarm4J snapshot");
 
+    @SuppressWarnings("ImmutableEnumChecker") // The array is never changed.
     private final byte[] magic;
+
     private final String text;
 
     Kind(String magic, String text) {

@@ -100,6 +100,7 @@ sealed interface TaskUndo {
      * Returns whether the task matches this group's template. This is a faster way to compare the
      * group with the result of {@link #of}.
      */
+    @SuppressWarnings("ReferenceEquality") // Identity only checks that both are null.
     boolean isLike(Task task) {
       TaskStatus a = like.status();
       TaskStatus b = task.status();
@@ -116,7 +117,7 @@ sealed interface TaskUndo {
           && a.err().equals(b.err())
           && Objects.equals(a.reason(), b.reason())
           && Objects.equals(exit(a), exit(b))
-          && (one == null || other == null
+          && ((one == null || other == null)
               ? one == other
               : one.cause() == other.cause()
                   && one.detail().equals(other.detail())

@@ -48,6 +48,7 @@ record TaskWas(
         || !Objects.equals(was.reason(), is.reason());
   }
 
+  @SuppressWarnings("ReferenceEquality") // Unchanged objects are shared, so identity is enough.
   static TaskWas of(Task before, Task after) {
     TaskStatus was = before.status();
     boolean same = was == after.status();
@@ -67,6 +68,7 @@ record TaskWas(
    * Returns whether this value equals {@link #of} for the given change, without allocating a new
    * instance.
    */
+  @SuppressWarnings("ReferenceEquality") // Unchanged objects are shared, so identity is enough.
   boolean isLike(Task before, Task after) {
     TaskStatus was = before.status();
     boolean same = was == after.status();

@@ -131,6 +131,7 @@ public final class KeyVault {
         && ByteBuffer.wrap(file).getInt(file.length - Integer.BYTES) == checksum(file);
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps a whole array.
   private static KeyRing decrypt(ByteBuffer file, byte[] key, boolean locked, Path name) {
     byte[] nonce = new byte[NONCE_BYTES];
     file.get(HEADER_BYTES, nonce);

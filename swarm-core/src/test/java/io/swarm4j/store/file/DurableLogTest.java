@@ -419,6 +419,7 @@ class DurableLogTest {
     }
 
     @Override
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes the field.
     public void committed(LogEntry entry) {
       state = state.after(entry);
       replayed++;

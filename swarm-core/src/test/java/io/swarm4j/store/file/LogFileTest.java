@@ -344,6 +344,7 @@ class LogFileTest {
   }
 
   @Test
+  @SuppressWarnings("UnnecessaryAsync") // A lambda writes the reference.
   void aFullDiskFailsTheAppendAndAllAfterItUntilTheLogIsOpenedAgain() {
     FakeDisk disk = new FakeDisk();
     List<String> acknowledged = new ArrayList<>();

@@ -87,33 +87,35 @@ final class Responder {
       boolean datagram,
       ByteBuffer reply) {
     DnsQuery.Verdict verdict = query.read(message);
-    switch (verdict) {
-      case IGNORE:
-        return Outcome.NONE;
-      case QUESTION:
-        return answer(
-            message,
-            networks,
-            asker,
-            fallback,
-            datagram ? datagramLimit() : LARGEST_MESSAGE,
-            reply);
-      case MALFORMED:
+    return switch (verdict) {
+      case IGNORE -> Outcome.NONE;
+      case QUESTION ->
+          answer(
+              message,
+              networks,
+              asker,
+              fallback,
+              datagram ? datagramLimit() : LARGEST_MESSAGE,
+              reply);
+      case MALFORMED -> {
         writeError(Wire.FORMAT_ERROR, message, reply);
-        return Outcome.REPLY;
-      case NOT_IMPLEMENTED:
+        yield Outcome.REPLY;
+      }
+      case NOT_IMPLEMENTED -> {
         writeError(Wire.NOT_IMPLEMENTED, message, reply);
-        return Outcome.REPLY;
-      case REFUSED:
+        yield Outcome.REPLY;
+      }
+      case REFUSED -> {
         writeError(Wire.REFUSED, message, reply);
-        return Outcome.REPLY;
-      case BAD_VERSION:
+        yield Outcome.REPLY;
+      }
+      case BAD_VERSION -> {
         writeHead(Wire.NO_ERROR, message, reply);
         writeOpt(Wire.BAD_VERSION_UPPER, reply);
         reply.flip();
-        return Outcome.REPLY;
-    }
-    throw new AssertionError(verdict);
+        yield Outcome.REPLY;
+      }
+    };
   }
 
   private Outcome answer(

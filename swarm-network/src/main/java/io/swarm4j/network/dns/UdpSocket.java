@@ -80,6 +80,7 @@ final class UdpSocket extends LoopSocket {
    * the sender can queue several queries at once.
    */
   @Override
+  @SuppressWarnings("ThreadPriorityCheck") // Lets a client on the same core send.
   public void handle(IoRegistration registration, IoEvent event) {
     int served = 0;
     int looks = 0;

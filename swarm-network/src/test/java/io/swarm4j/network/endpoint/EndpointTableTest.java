@@ -192,6 +192,7 @@ class EndpointTableTest {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Unchanged objects are shared, so identity is enough.
   private void act(Random random, int step) {
     List<Service> services = swarm.view().services();
     List<Task> tasks = swarm.view().tasks();
@@ -216,6 +217,7 @@ class EndpointTableTest {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Unchanged objects are shared, so identity is enough.
   private static List<Change> changes(View before, View after) {
     List<Change> changes = new ArrayList<>();
     Set<TaskId> seen = new java.util.HashSet<>();

@@ -82,6 +82,7 @@ class PickerTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // The target is an element of the same list.
   void whoIsNotEligibleIsPassedOver() {
     List<Target> two = targets(2);
     for (Algorithm algorithm : Algorithm.values()) {

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /** The benchmarks that {@code examples/run bench} offers, in the order in which they run. */
+@SuppressWarnings("ImmutableEnumChecker") // The functions and lists are never changed.
 enum Benchmark {
   START(StartBench::run),
   CREATE(CreateBench::run),

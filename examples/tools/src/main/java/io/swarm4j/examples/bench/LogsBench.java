@@ -102,7 +102,7 @@ final class LogsBench {
         for (int i = 0; i < LINES_PER_TICK; i++) {
           task.out().println(PADDING + i);
         }
-        long due = start + (tick + 1) * TICK_MILLIS * 1_000_000L;
+        long due = start + (tick + 1L) * TICK_MILLIS * 1_000_000L;
         Thread.sleep(Math.max(0, (due - System.nanoTime()) / 1_000_000));
       }
     }

@@ -35,6 +35,7 @@ public final class FaultsCommand implements Callable<Integer> {
   private boolean pauses;
 
   @Override
+  @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   public Integer call() throws Exception {
     System.out.println("seed " + seed);
     Path directory = DataFolder.create();

@@ -33,6 +33,7 @@ public final class SoakCommand implements Callable<Integer> {
   private long seed = System.nanoTime() % 100_000;
 
   @Override
+  @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   public Integer call() throws Exception {
     System.out.println("seed " + seed);
     Path directory = DataFolder.create();

@@ -16,6 +16,7 @@ class FaultRunTest {
 
   @Test
   @Timeout(600)
+  @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   void managersLoseNothingThatTheyHaveConfirmed() throws Exception {
     ConfirmedWrites ledger;
     try (FaultRun run = new FaultRun(directory, 7, false, System.out::println)) {

@@ -224,6 +224,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // An unchanged service is the same object.
   public CompletionStage<Service> updateAsync(String service, long version, ServiceSpec spec) {
     return host.call(
         context ->

@@ -75,6 +75,7 @@ public final class ServiceProblems {
         .toList();
   }
 
+  @SuppressWarnings("ReferenceEquality") // The task is an element of the same list.
   private void slot(SlotKey slot, Duration steady) {
     List<Task> tasks = view.tasksIn(service.id(), slot);
     if (service.spec().mode().isJob() && service.spec().effectiveJob().runsAtOnce()) {

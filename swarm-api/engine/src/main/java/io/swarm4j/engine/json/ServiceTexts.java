@@ -61,6 +61,7 @@ public final class ServiceTexts {
     return out.toByteArray();
   }
 
+  @SuppressWarnings("ReferenceEquality") // An unchanged service is the same object.
   private byte[] text(Service service, View view) {
     Text known = texts.get(service.id());
     if (known == null || known.service() != service) {

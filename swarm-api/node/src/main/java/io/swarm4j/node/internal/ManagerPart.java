@@ -464,8 +464,8 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   private static boolean concernsManagers(Change change) {
-    return change.before() instanceof Node before && before.manager() != null
-        || change.after() instanceof Node after && after.manager() != null;
+    return (change.before() instanceof Node before && before.manager() != null)
+        || (change.after() instanceof Node after && after.manager() != null);
   }
 
   private void askToRenew(NodeId node) {

@@ -59,7 +59,6 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String DRAINED = "drained";
   private static final String NETWORK = "network-state";
   private static final String LOG = "raft";
-  private static final String RUNTIME = "runtime";
 
   /** Matches a PEM block that contains the node's private key, encrypted with an unlock key. */
   private static final Pattern SEALED =
@@ -329,7 +328,7 @@ public final class NodeDirectory implements AutoCloseable {
         try {
           return Certificates.readKey(sealOf(key).open(ByteBuffer.wrap(bytes), KEY_CONTEXT));
         } catch (CorruptDataException another) {
-          continue;
+          // The block was sealed with another key, so the loop tries the next one.
         }
       }
     }

@@ -69,6 +69,7 @@ final class KernelPlanner {
    * @param state the state after all the changes
    * @return whether the node's kernel configuration may have changed
    */
+  @SuppressWarnings("ShortCircuitBoolean") // Every operand must be evaluated.
   boolean apply(List<Change> changes, State state) {
     return shares.apply(changes, state)
         | overlays.apply(changes, state)

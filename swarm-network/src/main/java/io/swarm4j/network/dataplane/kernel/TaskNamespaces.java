@@ -158,7 +158,7 @@ final class TaskNamespaces {
     Set<String> gone = new HashSet<>(old.keySet());
     after.forEach(task -> gone.remove(task.id()));
     gone.forEach(this::forget);
-    Map<List<VirtualService>, Map<List<VirtualService>, List<String>>> worked =
+    IdentityHashMap<List<VirtualService>, Map<List<VirtualService>, List<String>>> worked =
         new IdentityHashMap<>();
     List<LocalTask> added = new ArrayList<>();
     for (LocalTask task : after) {

@@ -91,6 +91,7 @@ public final class ContainerEndRoutes {
     return sent.thenApply(done());
   }
 
+  @SuppressWarnings("UnnecessaryLambda") // Several routes share the function.
   private static java.util.function.Function<Void, Response> done() {
     return done -> Answers.noContent();
   }

@@ -90,7 +90,7 @@ public final class AutolockReconciler {
    */
   public void follow() {
     Payload wanted = manager.store().view().cluster().unlockKey();
-    if (!current || busy || settled && Objects.equals(wanted, settledOn)) {
+    if (!current || busy || (settled && Objects.equals(wanted, settledOn))) {
       return;
     }
     busy = true;

@@ -163,6 +163,7 @@ public final class NodeTls {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Renewed credentials are a new object.
     public synchronized SslContext get() {
       NodeCredentials present = own.credentials();
       SslContext known = context;

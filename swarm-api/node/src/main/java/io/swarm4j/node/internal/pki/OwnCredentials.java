@@ -64,7 +64,7 @@ public final class OwnCredentials implements NodeTls.Source {
         credentials.certificate().verify(candidate.getPublicKey());
         return Certificates.fingerprint(candidate.getPublicKey());
       } catch (java.security.GeneralSecurityException another) {
-        continue;
+        // Another certificate is the issuer, so the loop tries the next one.
       }
     }
     return "";

@@ -50,8 +50,8 @@ public final class RaftPeerAuthorizer implements Function<X509Certificate, Boole
     }
     View view = present.store().view();
     Node node = view.node(guest);
-    return node != null && node.role() == NodeRole.MANAGER
-        || !present.isLeading() && issued.plus(SLACK).isAfter(newest(view));
+    return (node != null && node.role() == NodeRole.MANAGER)
+        || (!present.isLeading() && issued.plus(SLACK).isAfter(newest(view)));
   }
 
   private static Instant newest(View view) {

@@ -113,9 +113,9 @@ public final class RootChange implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.latest() instanceof Node
-          || change.before() instanceof Cluster before
+          || (change.before() instanceof Cluster before
               && change.after() instanceof Cluster after
-              && hasBegun(before, after)) {
+              && hasBegun(before, after))) {
         proceed(tx);
         return;
       }

@@ -268,8 +268,8 @@ public final class ManagerClient implements AutoCloseable {
      */
     boolean isUseless() {
       return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-          || status.getCode() == Status.Code.UNAVAILABLE
-              && GrpcErrors.isStranger(status.getCause());
+          || (status.getCode() == Status.Code.UNAVAILABLE
+              && GrpcErrors.isStranger(status.getCause()));
     }
 
     /** Converts this failure to the exception that is reported to the user. */

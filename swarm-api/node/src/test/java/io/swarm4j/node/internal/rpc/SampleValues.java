@@ -134,7 +134,7 @@ final class SampleValues {
       }
       return null;
     } catch (ReflectiveOperationException impossible) {
-      throw new AssertionError(impossible);
+      throw new LinkageError(impossible.getMessage(), impossible);
     }
   }
 }
