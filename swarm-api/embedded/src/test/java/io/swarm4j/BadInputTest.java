@@ -346,7 +346,7 @@ class BadInputTest {
             spec -> spec.withLabels(Map.of("swarm4j.moves.max-missing", "101%")),
             "labels.swarm4j.moves.max-missing",
             "101%",
-            "a share such as 25%"),
+            "a percentage such as 25%"),
         new Case(
             "stack with a service that moves in an unknown way",
             swarm ->

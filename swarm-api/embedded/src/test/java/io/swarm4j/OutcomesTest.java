@@ -153,7 +153,7 @@ class OutcomesTest {
     assertThat(outcome(ServiceSpec.of("fast", "fast").withConstraint("disk==ssd"), ofSeconds(10)))
         .hasToString(
             "fast: 0 of 1 running after 10 s; fast.1 is waiting: no node satisfies the scheduling constraints"
-                + " disk==ssd (nodes have no 'disk'; write node.labels.disk for a label of nodes)"
+                + " disk==ssd (nodes have no attribute 'disk'; use node.labels.disk to match a node label)"
                 + " (would help: remove the constraint disk==ssd)");
     sim.swarm().nodes().update("w2", spec -> spec.withLabels(Map.of("disk", "ssd")));
     assertThat(services.await("agent", ofSeconds(10))).hasToString("agent: 1 of 1 running");

@@ -305,7 +305,7 @@ class ServicesTest {
             () -> services.update("web", read.meta().version(), read.spec().withReplicas(2)))
         .isInstanceOf(ConflictException.class)
         .hasMessageContaining("update out of sequence")
-        .hasMessageContaining("read it again");
+        .hasMessageContaining("read the current version and retry");
     assertThat(services.get("web").spec()).isEqualTo(changed.spec());
     Service present = services.get("web");
     services.update("web", present.meta().version(), present.spec().withReplicas(2));

@@ -381,8 +381,8 @@ class StacksTest {
         "services: {web: {image: nginx, deploy: {placement: {constraints: [disk==ssd]}}}}";
     assertThat(stacks.deploy(read("b", mistyped)).warnings())
         .containsExactly(
-            "b_web: no node satisfies disk==ssd, since nodes have no 'disk'; write node.labels.disk"
-                + " for a label of nodes");
+            "b_web: no node satisfies disk==ssd, since nodes have no attribute 'disk'; use node.labels.disk"
+                + " to match a node label");
   }
 
   @Test

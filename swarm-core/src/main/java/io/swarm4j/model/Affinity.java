@@ -67,7 +67,7 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
             weight >= 0 && weight <= MAX_WEIGHT,
             "weight",
             weight,
-            "1 to 100 for a wish, 0 for what must hold");
+            "1 to 100 for a preferred rule, or 0 for a required rule");
   }
 
   private static boolean isAttribute(String text) {

@@ -451,7 +451,7 @@ public record ClusterSpec(
             Fault.Code.MISSING,
             "addressPools",
             addressPools,
-            "at least one range");
+            "at least one address range, such as 10.0.0.0/8");
     for (Subnet pool : addressPools) {
       check.that(
           subnetPrefix >= pool.prefix() && subnetPrefix <= 30,

@@ -65,8 +65,8 @@ public class ConflictException extends SwarmException {
             + name
             + " is at version "
             + actual
-            + ", the request was made for version "
+            + ", but the request was made for version "
             + given
-            + "; read it again and repeat");
+            + "; read the current version and retry");
   }
 }

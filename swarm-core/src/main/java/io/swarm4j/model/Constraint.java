@@ -78,7 +78,7 @@ public record Constraint(String key, Operator operator, String value, String wri
             VALUE.matcher(value).matches(),
             "value",
             value,
-            "letters, digits, blanks and :-_.*()?+[]\\^$|/")
+            "letters, digits, spaces and :-_.*()?+[]\\^$|/")
         .orThrow();
   }
 
@@ -146,10 +146,10 @@ public record Constraint(String key, Operator operator, String value, String wri
     }
     String first = key.toLowerCase(Locale.ROOT);
     boolean mistyped = first.startsWith("node.") || first.startsWith("engine.");
-    return "nodes have no '"
+    return "nodes have no attribute '"
         + key
-        + "'; write "
-        + (mistyped ? NodeAttribute.ACCEPTED : NODE_LABELS + key + " for a label of nodes");
+        + "'; use "
+        + (mistyped ? NodeAttribute.ACCEPTED : NODE_LABELS + key + " to match a node label");
   }
 
   /**

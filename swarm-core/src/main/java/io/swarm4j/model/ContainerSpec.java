@@ -314,7 +314,7 @@ public record ContainerSpec(
           ENV_NAME.matcher(name).matches() && !env.containsKey(name),
           "hiddenEnv",
           name,
-          "a variable name without '=' that env does not set");
+          "a variable name that contains no '=' and is not also set in env");
     }
     check.that(
         oomScoreAdj >= -1000 && oomScoreAdj <= 1000, "oomScoreAdj", oomScoreAdj, "-1000 to 1000");

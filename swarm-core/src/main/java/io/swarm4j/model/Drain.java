@@ -54,7 +54,7 @@ public record Drain(Instant since, Instant until, int tasks) {
             !timeout.isNegative() && timeout.compareTo(MAX_DURATION) <= 0,
             "timeout",
             timeout,
-            "a time from 0 to 10,000 days")
+            "a duration from 0 to 10,000 days")
         .orThrow();
     Map<String, String> all = new LinkedHashMap<>(labels);
     all.put(

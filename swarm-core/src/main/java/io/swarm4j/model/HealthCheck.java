@@ -212,7 +212,7 @@ public record HealthCheck(
                 Fault.Code.MISSING,
                 "name",
                 name,
-                "a registered name")
+                "the name under which the health check callback is registered")
             .orThrow();
       }
     }

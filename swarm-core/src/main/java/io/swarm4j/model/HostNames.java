@@ -35,7 +35,7 @@ public final class HostNames {
             isValid(name),
             "hostname",
             name.length() > 300 ? name.substring(0, 300) + "..." : name,
-            "letters, digits, '.', '-' and '_', at most 253")
+            "at most 253 letters, digits, '.', '-' and '_', not starting with '.' or '-'")
         .orThrow();
     return name;
   }

@@ -112,38 +112,44 @@ public record JobPolicy(
     Check check = Check.of("JobPolicy");
     check
         .duration(deadline, "deadline")
-        .that(keepRuns >= 1, "keepRuns", keepRuns, "1 or more, 0 for " + DEFAULT_KEEP)
+        .that(
+            keepRuns >= 1,
+            "keepRuns",
+            keepRuns,
+            "1 or more, or 0 for the default of " + DEFAULT_KEEP)
         .that(
             concurrentRuns >= 0 && concurrentRuns <= MAX_CONCURRENT_RUNS,
             "concurrentRuns",
             concurrentRuns,
-            "1 to " + MAX_CONCURRENT_RUNS + ", or 0 for one")
+            "1 to " + MAX_CONCURRENT_RUNS + ", or 0 for the default of 1")
         .that(
             concurrentRuns <= 1 || onRequest,
             Fault.Code.CONTRADICTION,
             "concurrentRuns",
             concurrentRuns,
-            "several runs only with onRequest; a schedule has its concurrency")
+            "at most 1 unless onRequest is set; for a scheduled job, set JobSchedule.concurrency"
+                + " instead")
         .that(
             schedule == null || !onRequest,
             Fault.Code.CONTRADICTION,
             "onRequest",
             onRequest,
-            "false on a job with a schedule; it can be run in between at any time")
+            "false on a job with a schedule; a scheduled job can always be run on request as well")
         .that(
             required.isEmpty() || onRequest,
             Fault.Code.CONTRADICTION,
             "required",
             required,
-            "no required parameters on a job that runs by itself; set onRequest, or give them"
-                + " defaults");
+            "no required parameters on a job that starts automatically; set onRequest, or give the"
+                + " parameters default values");
     for (String name : required) {
       check.that(
           !parameters.containsKey(name),
           Fault.Code.CONTRADICTION,
           "required",
           name,
-          "a parameter without default");
+          "a parameter that has no default value; remove the name from either required or"
+              + " parameters");
     }
     check.orThrow();
   }
@@ -181,12 +187,19 @@ public record JobPolicy(
                         Fault.Code.UNKNOWN_REFERENCE,
                         "parameters." + name,
                         name,
-                        "parameters of the job: " + (known.isEmpty() ? "none" : known)));
+                        known.isEmpty()
+                            ? "no parameters, because the job declares none"
+                            : "one of the job's parameters " + known));
               }
             });
     for (String name : new TreeSet<>(required)) {
       if (!given.containsKey(name)) {
-        faults.add(new Fault(Fault.Code.MISSING, "parameters." + name, "", "a value"));
+        faults.add(
+            new Fault(
+                Fault.Code.MISSING,
+                "parameters." + name,
+                "",
+                "a value for this required parameter"));
       }
     }
     return faults;

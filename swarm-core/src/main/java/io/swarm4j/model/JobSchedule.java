@@ -83,12 +83,14 @@ public record JobSchedule(
             fields == 5 || fields == 6,
             "cron",
             cron,
-            "five fields, minute hour day-of-month month day-of-week; six with the second in front; or @hourly, @daily, @weekly, @monthly or @yearly")
+            "a cron expression with five fields (minute hour day-of-month month day-of-week), with"
+                + " six fields (the seconds come first), or one of @hourly, @daily, @weekly,"
+                + " @monthly and @yearly")
         .that(
             zone != null && ZoneId.getAvailableZoneIds().contains(zone),
             "zone",
             zone,
-            "a time zone id such as UTC")
+            "a time zone id such as UTC or Europe/Berlin")
         .orThrow();
   }
 

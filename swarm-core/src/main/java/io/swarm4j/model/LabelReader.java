@@ -139,7 +139,7 @@ public final class LabelReader {
     return read(
         name,
         0,
-        "a number from 0",
+        "a whole number, 0 or more",
         text -> {
           int number = Integer.parseInt(text);
           if (number < 0) {
@@ -161,7 +161,7 @@ public final class LabelReader {
     return read(
         name,
         otherwise,
-        "a time such as 500ms, 30s, 15m or 2h",
+        "a duration such as 500ms, 30s, 15m or 2h",
         text -> {
           Matcher matcher = TIME.matcher(text);
           if (!matcher.matches()) {
@@ -190,7 +190,7 @@ public final class LabelReader {
             false,
             "labels." + label,
             labels.get(label),
-            "one of " + known + " in place of " + label + meant(label));
+            "one of " + known + " instead of the unknown label " + label + meant(label));
       }
     }
     check.orThrow();

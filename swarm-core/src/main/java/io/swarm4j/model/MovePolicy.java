@@ -120,7 +120,7 @@ public record MovePolicy(
               count >= 0 && !(isPercent && count > 100),
               "maxMissing",
               text(count, isPercent),
-              "a number from 0, or a share from 0% to 100%")
+              "0 or more tasks, or a percentage from 0% to 100%")
           .orThrow();
     }
 
@@ -193,7 +193,11 @@ public record MovePolicy(
    */
   public MovePolicy {
     Check.of("MovePolicy")
-        .that(parallelism >= 0, "parallelism", parallelism, "0 (as many as may be missing) or more")
+        .that(
+            parallelism >= 0,
+            "parallelism",
+            parallelism,
+            "1 or more, or 0 to use the value of maxMissing")
         .orThrow();
   }
 
@@ -215,7 +219,7 @@ public record MovePolicy(
             reader.read(
                 MAX_MISSING,
                 DEFAULT.maxMissing,
-                "a number from 0, or a share such as 25%",
+                "0 or more tasks, or a percentage such as 25%",
                 Allowance::parse),
             reader.number(PARALLELISM),
             reader.choice(ON_DRAIN, OnDrain.class, DEFAULT.onDrain),

@@ -151,7 +151,7 @@ public record NetworkSpec(
               !subnet.address().isV4() || subnet.prefix() <= MAX_PREFIX_V4,
               "subnet",
               subnet,
-              "a prefix of at most 30, which leaves two addresses")
+              "a prefix length of at most 30, so that the subnet has two usable addresses")
           .that(
               range == null
                   || (range.prefix() >= subnet.prefix() && subnet.contains(range.address())),

@@ -139,12 +139,12 @@ public record Placement(
         .map(
             rule ->
                 service
-                    + ": its placement names the service '"
+                    + ": a placement rule refers to the service '"
                     + rule.service()
                     + "', which does not exist; "
                     + (rule.kind() == Affinity.Kind.NEAR && rule.isRequired()
-                        ? "its tasks wait until that has a task"
-                        : "the rule has no effect until it does"))
+                        ? "tasks stay pending until that service has a task"
+                        : "the rule has no effect until that service is created"))
         .toList();
   }
 

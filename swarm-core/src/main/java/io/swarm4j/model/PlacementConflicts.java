@@ -41,7 +41,11 @@ final class PlacementConflicts {
             Code.CONTRADICTION,
             "affinities[" + i + "]",
             "apart " + apart,
-            "tasks apart from '" + apart.service() + "' or near it (" + near + "), not both");
+            "either this rule or the rule 'near "
+                + near
+                + "', because tasks cannot be both near and apart from '"
+                + apart.service()
+                + "'");
       }
     }
   }
@@ -80,7 +84,8 @@ final class PlacementConflicts {
             Code.CONTRADICTION,
             place,
             text,
-            "no such rule on a global service, which has one task on each node");
+            "no required near or apart rule from a global service to itself, because a global"
+                + " service has one task on each node");
         if (rule.kind() == Kind.NEAR) {
           int perNode = placement.maxReplicasPerNode();
           boolean onOneNode = isNode(rule.attribute());
@@ -91,7 +96,8 @@ final class PlacementConflicts {
               text,
               "at most "
                   + perNode
-                  + " replicas, which is the limit for one node, or another attribute");
+                  + " replicas, because this rule puts all tasks on one node and maxReplicasPerNode"
+                  + " limits that node; or group the tasks by another attribute");
           TopologyLimit limit = exceeded.get(onOneNode ? NodeAttribute.NODE : rule.attribute());
           if (limit != null) {
             check.that(
@@ -101,9 +107,10 @@ final class PlacementConflicts {
                 text,
                 "at most "
                     + limit.maxReplicas()
-                    + " replicas, which is the limit of '"
+                    + " replicas, because this rule keeps all tasks together and the topology rule"
+                    + " '"
                     + limit
-                    + "'");
+                    + "' limits their number");
           }
         }
       }
@@ -115,7 +122,8 @@ final class PlacementConflicts {
           Code.CONTRADICTION,
           "task.placement.topology[" + i + "]",
           limit,
-          "a wish (weight=1 to 100) on a global service, which has one task on each node");
+          "a weight from 1 to 100, which makes the rule a preference, because a global service has"
+              + " one task on each node");
     }
   }
 

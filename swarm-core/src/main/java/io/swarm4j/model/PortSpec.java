@@ -67,7 +67,7 @@ public record PortSpec(
     bind = Copies.list(bind);
     Check check = Check.of("PortSpec");
     for (String place : bind) {
-      check.that(isPlace(place), "bind", place, "an address, or the name of an interface");
+      check.that(isPlace(place), "bind", place, "an IP address, or the name of an interface");
     }
     check
         .that(target >= 1 && target <= 65535, "target", target, "1 to 65535")

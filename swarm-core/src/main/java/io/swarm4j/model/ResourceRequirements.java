@@ -53,7 +53,11 @@ public record ResourceRequirements(
     minimum(check, reservations, "reservations");
     if (swapBytes != null) {
       long memory = limits == null ? 0 : limits.memoryBytes();
-      check.that(memory > 0, "swapBytes", swapBytes, "none, unless there is a memory limit");
+      check.that(
+          memory > 0,
+          "swapBytes",
+          swapBytes,
+          "no swap setting without a memory limit; set limits.memoryBytes, or remove swapBytes");
       check.that(
           swapBytes >= UNLIMITED_SWAP && swapBytes <= Long.MAX_VALUE - memory,
           "swapBytes",

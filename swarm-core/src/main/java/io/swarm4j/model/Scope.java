@@ -81,7 +81,8 @@ public record Scope(
             name == null || !LIKE_AN_ID.matcher(name).matches(),
             "name",
             name,
-            "another length, or a '-': 25 letters and digits could be taken for the id of a scope")
+            "a name of another length or with a '-', because 25 letters and digits could be"
+                + " mistaken for the id of a scope")
         .orThrow();
   }
 

@@ -159,7 +159,8 @@ public record ServiceSpec(
         Fault.Code.CONTRADICTION,
         "job",
         job,
-        "a job policy on a job mode only");
+        "no job policy unless the mode is ReplicatedJob or GlobalJob; change the mode, or remove"
+            + " the job policy");
     check.that(
         !(mode instanceof ServiceMode.GlobalJob)
             || job == null
@@ -168,14 +169,15 @@ public record ServiceSpec(
         Fault.Code.CONTRADICTION,
         "job.schedule.concurrency",
         JobSchedule.Concurrency.ALLOW,
-        "FORBID or REPLACE on a global job: a node runs one task of it at a time");
+        "FORBID, REPLACE or QUEUE on a global job, because each node runs only one of the job's"
+            + " tasks at a time");
     int runs = job == null ? 0 : job.concurrentRuns();
     check.that(
         !(mode instanceof ServiceMode.GlobalJob) || runs <= 1,
         Fault.Code.CONTRADICTION,
         "job.concurrentRuns",
         runs,
-        "1 on a global job: a node runs one task of it at a time");
+        "1 on a global job, because each node runs only one of the job's tasks at a time");
     check
         .that(
             !isFenced(disconnect) || stopsFirst(update),

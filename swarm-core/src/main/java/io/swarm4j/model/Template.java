@@ -171,7 +171,8 @@ public final class Template {
         throw new Mistake(
             output > mostOutput
                 ? "at most " + mostOutput + " characters from all placeholders of a task together"
-                : "fewer loops and shorter texts; all templates of a task together may handle "
+                : "fewer loops and shorter texts; all templates of a task together may process at"
+                    + " most "
                     + mostWork
                     + " characters");
       }

@@ -130,7 +130,7 @@ final class TemplateRun {
 
   private void run(Block block, Object value) {
     if (block.keyword().equals("range") && !(value instanceof Map)) {
-      throw new Mistake(".Service.Labels to range over");
+      throw new Mistake(".Service.Labels as the argument of range");
     } else if (!TemplateFunctions.isTrue(value)) {
       turn(block, false, value, value);
     } else if (block.keyword().equals("range")) {

@@ -39,7 +39,7 @@ public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int 
             Fault.Code.MISSING,
             "maxSkew",
             maxSkew,
-            "a largest skew or a largest number of replicas, as in node.labels.zone skew=1")
+            "a maximum skew or a maximum number of replicas, as in node.labels.zone skew=1")
         .orThrow();
   }
 

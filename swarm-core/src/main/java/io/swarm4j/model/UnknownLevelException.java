@@ -18,6 +18,6 @@ public final class UnknownLevelException extends SwarmException {
             + level
             + ", and this version knows levels up to "
             + FeatureLevel.LATEST
-            + ": use the newer version that raised it");
+            + " only; run the newer Swarm4J version that raised the level");
   }
 }

@@ -218,7 +218,7 @@ public record UpdatePolicy(
             before.stream().allMatch(job -> job.matches("[^,\\s]+")),
             "before",
             before,
-            "names of jobs")
+            "job names without commas or white space")
         .that(
             canaries >= 0 && canaries <= ALL_CANARIES, "canaries", canaries, "0 to " + ALL_CANARIES)
         .that(

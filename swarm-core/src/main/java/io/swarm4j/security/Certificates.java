@@ -45,7 +45,8 @@ public final class Certificates {
         certificates.add((X509Certificate) each);
       }
       if (certificates.isEmpty()) {
-        throw new SwarmException("there is no certificate where one should be");
+        throw new SwarmException(
+            "the text contains no PEM certificate; it must have a BEGIN CERTIFICATE block");
       }
       return certificates;
     } catch (CertificateException damaged) {
@@ -128,7 +129,7 @@ public final class Certificates {
     try {
       return certificate.getEncoded();
     } catch (CertificateException damaged) {
-      throw new SwarmException("a certificate cannot be written", damaged);
+      throw new SwarmException("a certificate cannot be encoded as DER", damaged);
     }
   }
 }

@@ -44,7 +44,7 @@ public record NodeIdentity(NodeId node, NodeRole role, ClusterId cluster) {
           ClusterId.parse(parts.getOrDefault("O", "")));
     } catch (InvalidNameException | SwarmException unfit) {
       throw new PermissionDeniedException(
-          "the certificate of " + subject + " is not that of a node of a swarm", unfit);
+          "the certificate of " + subject + " does not identify a swarm node", unfit);
     }
   }
 
@@ -52,7 +52,7 @@ public record NodeIdentity(NodeId node, NodeRole role, ClusterId cluster) {
     return switch (unit) {
       case MANAGER -> NodeRole.MANAGER;
       case WORKER -> NodeRole.WORKER;
-      default -> throw new SwarmException("there is no role " + unit);
+      default -> throw new SwarmException("the certificate names the unknown node role " + unit);
     };
   }
 }

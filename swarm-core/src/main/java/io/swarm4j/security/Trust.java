@@ -47,7 +47,7 @@ public record Trust(List<X509Certificate> roots) {
    */
   public void verify(List<X509Certificate> chain, Instant at) {
     if (chain.isEmpty()) {
-      throw new PermissionDeniedException("there is no certificate of a node");
+      throw new PermissionDeniedException("no node certificate was presented");
     }
     PKIXParameters rules = rules(at);
     CertPathValidatorException refused = new CertPathValidatorException("nothing was tried");
@@ -97,17 +97,17 @@ public record Trust(List<X509Certificate> roots) {
       return name
           + " expired at "
           + leaf.getNotAfter().toInstant()
-          + " (it is "
+          + " (the current time is "
           + at
-          + "); let the node leave the swarm and join again";
+          + "); make the node leave the swarm and join again";
     }
     if (refused.getReason() == BasicReason.NOT_YET_VALID) {
       return name
-          + " is valid from "
+          + " is not valid before "
           + leaf.getNotBefore().toInstant()
-          + " only (it is "
+          + " (the current time is "
           + at
-          + "); set the clocks of both machines";
+          + "); synchronize the clocks of both machines";
     }
     return name + " was not issued by this swarm";
   }

@@ -87,7 +87,7 @@ public record LogQuery(
             Fault.Code.CONTRADICTION,
             "until",
             until,
-            "a time after since, " + since)
+            "a time later than the value of since, which is " + since)
         .orThrow();
   }
 

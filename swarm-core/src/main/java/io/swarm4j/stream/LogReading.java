@@ -51,7 +51,8 @@ final class LogReading implements LogSubscription {
 
   private static final Duration LAST_RETRY = Duration.ofSeconds(16);
 
-  static final String LOSS = "lines are missing: newer ones took their place before they were read";
+  static final String LOSS =
+      "some lines are missing because newer lines overwrote them before they were read";
 
   /**
    * How long the lines of other tasks are held back while waiting for the first message from a
@@ -196,7 +197,7 @@ final class LogReading implements LogSubscription {
         null,
         "",
         LogGap.Cause.NOT_SCHEDULED,
-        "it has no node: " + task.status().reason());
+        "the task has not been assigned to a node: " + task.status().reason());
   }
 
   private static LogEntry.Origin origin(View view, Task task, Node node) {
@@ -238,7 +239,7 @@ final class LogReading implements LogSubscription {
             gap(
                 feed,
                 LogGap.Cause.NODE_UNREACHABLE,
-                "no answer within " + TIMEOUT.toSeconds() + " s");
+                "the node did not answer within " + TIMEOUT.toSeconds() + " s");
           }
           pump();
         });
@@ -443,7 +444,8 @@ final class LogReading implements LogSubscription {
         watch.close();
       }
     } catch (Exception impossible) {
-      throw new IllegalStateException("a watch closes without fail", impossible);
+      throw new IllegalStateException(
+          "closing the watch of a log subscription failed unexpectedly", impossible);
     }
   }
 }

@@ -198,7 +198,9 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
   @Override
   public void close() {
     if (!exit.isDone()) {
-      fail(new UnavailableException("closed by its user"));
+      fail(
+          new UnavailableException(
+              "the caller closed the exec or attach session before it completed"));
     }
   }
 }

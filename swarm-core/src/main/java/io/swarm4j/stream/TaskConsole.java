@@ -129,7 +129,11 @@ public final class TaskConsole {
   private static NodeId nodeOf(Task task, String name) {
     if (task.nodeId() == null) {
       throw new ConflictException(
-          "task " + name + " does not run: it is " + task.state().text() + " and has no node yet");
+          "task "
+              + name
+              + " is not running: it is "
+              + task.state().text()
+              + " and has not been assigned to a node");
     }
     return task.nodeId();
   }

@@ -83,7 +83,8 @@ public final class VirtualTime implements Time {
    */
   public void skew(Loop loop, Duration skew) {
     if (!(loop instanceof VirtualLoop mine) || mine.time() != this) {
-      throw new IllegalArgumentException("not a loop of this time: " + loop);
+      throw new IllegalArgumentException(
+          "the loop " + loop + " was not created by this VirtualTime");
     }
     mine.skew = skew;
   }
@@ -114,7 +115,9 @@ public final class VirtualTime implements Time {
   @Override
   public ThreadFactory newThreads(String name) {
     throw new UnsupportedOperationException(
-        "nothing may block under virtual time: " + name + " asked for a thread");
+        name
+            + " requested a thread, but blocking work cannot run under virtual time; use RealTime"
+            + " for this component");
   }
 
   /**
@@ -128,7 +131,12 @@ public final class VirtualTime implements Time {
     for (Entry next = nextNow(); next != null; next = nextNow()) {
       if (++steps > mostSteps) {
         throw new IllegalStateException(
-            "endless activity at " + now() + " without any passing of time");
+            "more than "
+                + mostSteps
+                + " tasks ran at "
+                + now()
+                + " without virtual time advancing; look for an endless loop, or raise the limit"
+                + " with VirtualTime.limitActivity");
       }
       run(next);
     }

@@ -126,9 +126,9 @@ class ConstraintTest {
   void aKeyThatNodesDoNotHaveNamesTheRightOne() {
     assertThat(Constraint.parse("node.labels.disk==ssd").misnomer()).isEmpty();
     assertThat(Constraint.parse("disk==ssd").misnomer())
-        .endsWith("write node.labels.disk for a label of nodes");
+        .endsWith("use node.labels.disk to match a node label");
     assertThat(Constraint.parse("node.label.disk==ssd").misnomer())
-        .startsWith("nodes have no 'node.label.disk'; write node.id, ")
+        .startsWith("nodes have no attribute 'node.label.disk'; use node.id, ")
         .contains("node.labels.<key>");
   }
 

@@ -74,17 +74,17 @@ class TemplateTest implements Template.Values {
       delimiterString = "=>",
       textBlock =
           """
-          {{if true}}x => an {{end}} of the if
-          {{if true}}{{else}}{{else}}{{end}} => an {{end}} of the if
+          {{if true}}x => an {{end}} that closes the if
+          {{if true}}{{else}}{{else}}{{end}} => an {{end}} that closes the if
           {{else}} => an if, with or range before it
           {{$x}} => declared with :=
           {{print (1}} => for each '('
           {{.Task.ID "a"}} => a function before the arguments
           {{eq .Task.Slot 1}} => .Task.Slot is a string
           {{printf "%d" .Task.Slot}} => %d for a number
-          {{len}} => at least 1 arguments of len
+          {{len}} => at least 1 argument(s) for the function len
           {{slice "a" 2}} => positions within
-          {{range .Task.ID}}{{end}} => .Service.Labels to range over
+          {{range .Task.ID}}{{end}} => .Service.Labels as the argument of range
           {{with .Task}}{{.Nope}}{{end}} => one of the known placeholders
           {{template "x"}} => one of the known placeholders
           """)

@@ -431,7 +431,7 @@ class JobTest {
                         "ServiceSpec.rollback",
                         "ServiceSpec.job.schedule.concurrency"));
     assertThatThrownBy(() -> job(new ServiceMode.Replicated(1), JobPolicy.AT_ONCE))
-        .hasMessageContaining("a job policy on a job mode only");
+        .hasMessageContaining("no job policy unless the mode is ReplicatedJob or GlobalJob");
     assertThatThrownBy(() -> JobPolicy.builder().required(Set.of("day")).build())
         .hasMessageContaining("onRequest");
   }

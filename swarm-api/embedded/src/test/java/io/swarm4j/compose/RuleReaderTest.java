@@ -37,7 +37,7 @@ class RuleReaderTest {
                 + " node.hostname, node.ip, node.role, node.platform.os, node.platform.arch,"
                 + " node.labels.<key> or engine.labels.<key>",
             "c.yml:1:80: services.web.deploy.x-swarm4j.topology[0]: a value is missing; write a"
-                + " largest skew or a largest number of replicas, as in node.labels.zone skew=1");
+                + " maximum skew or a maximum number of replicas, as in node.labels.zone skew=1");
     assertThat(webFaults("deploy: {x-swarm4j: {prefer: [node.role weight=5], apart: [db wait=1]}}"))
         .hasSize(2)
         .anyMatch(fault -> fault.contains("prefer[0]: 'node.role' is refused; write one operator"))
@@ -54,18 +54,18 @@ class RuleReaderTest {
     assertThat(webFaults("deploy: {x-swarm4j: {near: [db], apart: [db by=node.labels.zone]}}"))
         .containsExactly(
             "c.yml:1:69: services.web.deploy.x-swarm4j.apart[0]: does not fit the rest of the file;"
-                + " write tasks apart from 'db' or near it (db), not both");
+                + " write either this rule or the rule 'near db', because tasks cannot be both near and apart from 'db'");
     assertThat(webFaults("deploy: {mode: global, x-swarm4j: {apart: [web]}}"))
         .singleElement()
         .asString()
-        .contains("apart[0]", "no such rule on a global service");
+        .contains("apart[0]", "no required near or apart rule from a global service to itself");
     assertThat(
             webFaults(
                 "deploy: {replicas: 3, placement: {max_replicas_per_node: 2}, x-swarm4j: {near:"
                     + " [web]}}"))
         .singleElement()
         .asString()
-        .contains("near[0]", "at most 2 replicas, which is the limit for one node");
+        .contains("near[0]", "at most 2 replicas, because this rule puts all tasks on one node");
   }
 
   private static List<Affinity> rules(String keys) {

@@ -205,7 +205,7 @@ class DockerCliTest {
     String task = fixture.swarm.view().nameOf(fixture.swarm.nodes().tasks("w1").get(0));
     assertThat(docker.run("node", "update", "--label-add=swarm4j.drain.timeout=1", "w1").err())
         .contains("swarm4j.drain.timeout")
-        .contains("a time such as 500ms, 30s, 15m or 2h");
+        .contains("a duration such as 500ms, 30s, 15m or 2h");
     docker
         .run("node", "update", "--label-add=swarm4j.drain.timeout=1m", "--availability=drain", "w1")
         .ok();

@@ -301,8 +301,8 @@ class ServiceJsonTest {
     assertThat(created.json().get("Warnings")).hasSize(2);
     assertThat(created.json().at("/Warnings/0").asText())
         .isEqualTo(
-            "x: its placement names the service 'db', which does not exist; its tasks wait until"
-                + " that has a task");
+            "x: a placement rule refers to the service 'db', which does not exist; tasks stay pending"
+                + " until that service has a task");
     ServiceSpec spec = fixture.swarm.services().get("x").spec();
     assertThat(spec.labels()).containsOnlyKeys("own");
     assertThat(spec.task().placement().affinities())

@@ -52,11 +52,11 @@ class TlsOptionsTest {
     String key = own.traditional();
 
     assertThatThrownBy(options(key, pem, pem)::context)
-        .hasMessageContainingAll("server.pem", "there is no certificate");
+        .hasMessageContainingAll("server.pem", "contains no PEM certificate");
     assertThatThrownBy(options(pem, pem, pem)::context)
-        .hasMessageContainingAll("server.key", "there is no private key");
+        .hasMessageContainingAll("server.key", "contains no private key");
     assertThatThrownBy(options(pem, key, key)::context)
-        .hasMessageContainingAll("ca.pem", "there is no certificate");
+        .hasMessageContainingAll("ca.pem", "contains no PEM certificate");
   }
 
   @Test

@@ -269,8 +269,10 @@ public final class Disclosure {
       causes = foreign.text();
     } else if (causes.isEmpty() && !status.err().isEmpty()) {
       causes =
-          (reason instanceof Reason.Image ? "its image is not available" : "its runtime failed")
-              + " ('docker service ps' has the error)";
+          (reason instanceof Reason.Image
+                  ? "the task's image is not available"
+                  : "the runtime could not run the task")
+              + " (run 'docker service ps' to see the error)";
     }
     String text = causes;
     return withoutCheckOutput(Redactor.withTexts(status, any -> text));

@@ -55,9 +55,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
         failover == null ? "" : text(failover),
         "from "
             + text(MIN_DURATION)
-            + ", the shortest time that an election and a lease fit into, to "
+            + " to "
             + MAX_DURATION.toMinutes()
-            + "m");
+            + "m; a shorter time cannot cover an election and a lease");
   }
 
   /** Returns whether a failover time is within the supported range of 2 seconds to 10 minutes. */

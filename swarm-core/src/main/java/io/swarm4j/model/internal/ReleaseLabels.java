@@ -72,7 +72,7 @@ public final class ReleaseLabels {
         reader.read(
             "before",
             base.before(),
-            "names of jobs, with commas between them",
+            "a comma-separated list of job names",
             text -> Arrays.stream(text.split(",", -1)).map(String::strip).toList()));
     read.canaries(reader.read("canaries", base.canaries(), CANARIES, ReleaseLabels::canaries));
     int share = reader.read("canary-share", -1, SHARE, ReleaseLabels::share);

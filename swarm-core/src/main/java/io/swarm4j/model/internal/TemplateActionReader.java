@@ -74,7 +74,7 @@ final class TemplateActionReader {
     }
     Term value = pipeline();
     if (position < text.length()) {
-      throw new Mistake("no ')' without its '('");
+      throw new Mistake("an opening '(' for each ')'");
     }
     return new Action(source, variables, declares, value);
   }
@@ -138,7 +138,7 @@ final class TemplateActionReader {
     } else if (first == '"' || first == '`') {
       int end = endOfString(text, position);
       if (end < 0) {
-        throw new Mistake("a string that ends");
+        throw new Mistake("a closing quote at the end of the string");
       }
       String written = text.substring(position + 1, end - 1);
       position = end;

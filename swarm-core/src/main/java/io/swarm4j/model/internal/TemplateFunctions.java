@@ -77,7 +77,10 @@ public final class TemplateFunctions {
   public static <T> List<T> count(String name, List<T> arguments, int least, int most) {
     if (arguments.size() < least || arguments.size() > most) {
       boolean few = arguments.size() < least;
-      throw new Mistake((few ? "at least " + least : "at most " + most) + " arguments of " + name);
+      throw new Mistake(
+          (few ? "at least " + least : "at most " + most)
+              + " argument(s) for the function "
+              + name);
     }
     return arguments;
   }
@@ -117,7 +120,8 @@ public final class TemplateFunctions {
     } else if (left instanceof Boolean one && right instanceof Boolean other) {
       return one.compareTo(other);
     }
-    throw new Mistake("values of one type to compare; .Task.Slot is a string, such as \"1\"");
+    throw new Mistake(
+        "two values of the same type in a comparison; .Task.Slot is a string, such as \"1\"");
   }
 
   private static long length(Object value) {
@@ -164,7 +168,7 @@ public final class TemplateFunctions {
         VERB.matcher(string(arguments.next()))
             .replaceAll(verb -> Matcher.quoteReplacement(format(verb, arguments)));
     if (arguments.hasNext()) {
-      throw new Mistake("a verb of printf for each argument");
+      throw new Mistake("a format verb such as %s for each argument of printf");
     }
     return out;
   }
@@ -194,7 +198,7 @@ public final class TemplateFunctions {
     if (verb.group(4).equals("%")) {
       return "%";
     } else if (!arguments.hasNext()) {
-      throw new Mistake("an argument for each verb of printf");
+      throw new Mistake("an argument for each format verb of printf");
     }
     Object value = arguments.next();
     String text = text(value);

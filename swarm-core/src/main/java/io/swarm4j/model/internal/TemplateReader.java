@@ -119,7 +119,7 @@ public final class TemplateReader {
             new ArrayList<>(),
             new ArrayList<>());
     if (++depth > DEEPEST) {
-      mistakes.accept(tag.source(), new Mistake("at most " + DEEPEST + " blocks in each other"));
+      mistakes.accept(tag.source(), new Mistake("at most " + DEEPEST + " nested blocks"));
       position = text.length();
       return block;
     }
@@ -136,7 +136,8 @@ public final class TemplateReader {
     }
     if (last == null || !last.keyword().equals("end")) {
       mistakes.accept(
-          (last == null ? tag : last).source(), new Mistake("an {{end}} of the " + tag.keyword()));
+          (last == null ? tag : last).source(),
+          new Mistake("an {{end}} that closes the " + tag.keyword()));
     }
     depth--;
     return block;
@@ -168,7 +169,7 @@ public final class TemplateReader {
             begin,
             new Mistake(
                 Fault.Code.UNKNOWN_REFERENCE,
-                "}} to close the placeholder, and closed quotes in it"));
+                "}} to close the placeholder, and a closing quote for each string in it"));
       }
       parts.add(new Text(text.substring(position)));
       position = text.length();

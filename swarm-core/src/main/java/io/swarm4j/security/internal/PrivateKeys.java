@@ -46,12 +46,12 @@ public final class PrivateKeys {
   public static PrivateKey parse(String pem) {
     Matcher begin = BEGIN.matcher(pem);
     if (!begin.find()) {
-      throw new SwarmException("there is no private key where one should be");
+      throw new SwarmException("the text contains no private key in PEM format");
     }
     String form = begin.group(1) == null ? "" : begin.group(1).strip();
     int end = pem.indexOf("-----END ", begin.end());
     if (end < 0) {
-      throw unreadable("it is cut short");
+      throw unreadable("it is truncated, because its END line is missing");
     }
     String body = pem.substring(begin.end(), end);
     if (form.equals("ENCRYPTED") || body.contains("Proc-Type:")) {
@@ -64,7 +64,8 @@ public final class PrivateKeys {
             case "" -> der;
             case "RSA" -> pkcs8(element(SEQUENCE, RSA_ENCRYPTION), der);
             case "EC" -> pkcs8(element(SEQUENCE, EC_PUBLIC_KEY, curve(der)), der);
-            default -> throw unreadable("its form is " + form + "; convert it to PKCS #8");
+            default ->
+                throw unreadable("its format " + form + " is not supported; convert it to PKCS #8");
           });
     } catch (IllegalArgumentException | BufferUnderflowException damaged) {
       throw unreadable("it is damaged");

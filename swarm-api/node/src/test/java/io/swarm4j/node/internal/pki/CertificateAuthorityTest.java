@@ -110,7 +110,7 @@ class CertificateAuthorityTest {
 
     assertThatThrownBy(() -> trust.identify(chain, time.now().minus(Duration.ofHours(2))))
         .isInstanceOf(PermissionDeniedException.class)
-        .hasMessageContaining("set the clocks");
+        .hasMessageContaining("synchronize the clocks");
   }
 
   @Test
@@ -189,7 +189,7 @@ class CertificateAuthorityTest {
             own.pkcs8().replace("PRIVATE", "ENCRYPTED PRIVATE"), "passphrase",
             pem.replace(begin, begin + "Proc-Type: 4,ENCRYPTED\n"), "passphrase",
             pem.replace(begin, begin + "MH8A"), "damaged",
-            pem.substring(0, pem.length() - 40), "cut short",
+            pem.substring(0, pem.length() - 40), "truncated",
             pem.replace("EC PRIVATE", "OPENSSH PRIVATE"), "convert it to PKCS #8")
         .forEach(
             (text, cause) ->
