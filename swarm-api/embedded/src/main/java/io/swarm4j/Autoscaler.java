@@ -67,7 +67,7 @@ public final class Autoscaler {
           .that(target > 0 && Double.isFinite(target), "target", target, "a number above 0")
           .that(min >= 1, "min", min, "at least 1")
           .that(max >= min, "max", max, "at least min, which is " + min)
-          .that(calm != null && !calm.isNegative(), "calm", calm, "a time of 0 or more")
+          .that(calm != null && !calm.isNegative(), "calm", calm, "a duration of 0 or more")
           .orThrow();
     }
 

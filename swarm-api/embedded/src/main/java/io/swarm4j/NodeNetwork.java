@@ -46,7 +46,8 @@ public interface NodeNetwork {
               + address()
               + ", not at "
               + address
-              + ": leave that address out, or start the node with it as the one to advertise");
+              + "; omit the data path address, or start the node with that address as its"
+              + " advertised address");
     }
   }
 

@@ -34,7 +34,7 @@ public record PortProblem(
     return "service "
         + service
         + (scope.isEmpty() ? "" : " of scope " + scope)
-        + " is not reached at "
+        + " is not reachable at "
         + (address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress())
         + ":"
         + address.getPort()

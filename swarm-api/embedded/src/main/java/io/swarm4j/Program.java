@@ -197,7 +197,11 @@ public final class Program {
             "name",
             name,
             "a plain name or an absolute path")
-        .that(command.spec.commands().isEmpty(), "command", command, "one without further commands")
+        .that(
+            command.spec.commands().isEmpty(),
+            "command",
+            command,
+            "a program that has no commands of its own")
         .orThrow();
     Map<String, ProgramSpec> commands = new TreeMap<>(spec.commands());
     commands.put(name, command.spec);
@@ -312,7 +316,11 @@ public final class Program {
    */
   public Program withClassPath(Path... entries) {
     Check.of("Program")
-        .that(spec.kind() == Kind.MAIN, "classPath", List.of(entries), "none, except with main")
+        .that(
+            spec.kind() == Kind.MAIN,
+            "classPath",
+            List.of(entries),
+            "no class path; this option applies only to a program that is defined by main")
         .that(entries.length > 0, Fault.Code.MISSING, "classPath", List.of(), "a jar or folder")
         .orThrow();
     return new Program(
@@ -334,7 +342,11 @@ public final class Program {
 
   private void requireJava(String component, Object value) {
     Check.of("Program")
-        .that(spec.kind() != Kind.COMMAND, component, value, "none, except with jar or main")
+        .that(
+            spec.kind() != Kind.COMMAND,
+            component,
+            value,
+            "no value; this option applies only to a program that is defined by jar or main")
         .orThrow();
   }
 

@@ -119,7 +119,8 @@ final class ScalingController implements Controller {
     }
     int bounded = bounded(policy, replicas);
     if (bounded < replicas) {
-      return new Decision(bounded, "the policy allows " + policy.max() + " at most");
+      return new Decision(
+          bounded, "the maximum number of replicas in the policy is " + policy.max());
     }
     UsageReport report = services.usage(service.name());
     List<Task> tasks =
@@ -130,7 +131,8 @@ final class ScalingController implements Controller {
       seen.interrupt(report.at());
       return bounded == replicas
           ? null
-          : new Decision(bounded, "the policy asks for " + policy.min() + " at least");
+          : new Decision(
+              bounded, "the minimum number of replicas in the policy is " + policy.min());
     }
     double needed = load.getAsDouble() / policy.target();
     boolean near = Math.abs(needed / replicas - 1) <= TOLERANCE;
@@ -178,7 +180,11 @@ final class ScalingController implements Controller {
       }
     }
     if (seen.isNewRefusal(refusal)) {
-      LOG.warn("service {} needs {} replicas: {}", service.name(), wanted, refusal);
+      LOG.warn(
+          "service {} needs {} replicas, but the swarm rejects that many: {}",
+          service.name(),
+          wanted,
+          refusal);
     }
     return fits;
   }

@@ -1148,12 +1148,12 @@ public final class Swarm implements AutoCloseable {
               !faults || !(time instanceof VirtualTime),
               "faults",
               faults,
-              "false on virtual time, where a SimulatedSwarm has the faults")
+              "false; to inject faults on virtual time, use SimulatedSwarm.faults()")
           .that(
               block == null || (block.address().isV4() && block.prefix() == BLOCK_PREFIX),
               "addresses",
               block,
-              "a subnet /16 of IPv4")
+              "an IPv4 subnet with a prefix length of 16, such as 10.164.0.0/16")
           .orThrow();
       SwarmOptionsBuilder options =
           SwarmOptions.named(name, time)

@@ -99,7 +99,7 @@ class DoctorTest {
           .isEqualTo(swarm.portProblems())
           .singleElement()
           .asString()
-          .startsWith("service web is not reached at " + node + ":" + PORT + " of node w1: ");
+          .startsWith("service web is not reachable at " + node + ":" + PORT + " of node w1: ");
       assertThat(ask(swarm.nodeAddresses().get("m1"))).as("the other node").startsWith("web.");
     }
 

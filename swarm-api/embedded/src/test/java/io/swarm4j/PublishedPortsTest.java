@@ -180,7 +180,7 @@ class PublishedPortsTest {
     assertThat(swarm.services().health("web").ports()).isEmpty();
     assertThat(swarm.services().health("lost").ports())
         .singleElement()
-        .hasToString("service lost is not reached at nowhere7:7003: no interface of that name");
+        .hasToString("service lost is not reachable at nowhere7:7003: no interface of that name");
   }
 
   private static PortSpec bound(int port, String bind) {

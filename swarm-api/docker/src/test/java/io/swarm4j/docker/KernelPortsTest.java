@@ -183,7 +183,7 @@ class KernelPortsTest extends OnKernelPlane {
         .containsExactlyInAnyOrder(
             NAMES.stream()
                 .map(
-                    "service bound is not reached at nowhere7:5014 of node %s: no interface of that name"
+                    "service bound is not reachable at nowhere7:5014 of node %s: no interface of that name"
                         ::formatted)
                 .toArray(String[]::new));
     isNotReached("bound");
@@ -225,7 +225,7 @@ class KernelPortsTest extends OnKernelPlane {
       assertThat(swarm.services().health("contested").ports())
           .singleElement()
           .asString()
-          .contains("service contested is not reached at " + host.address() + ":5005 of node w1");
+          .contains("service contested is not reachable at " + host.address() + ":5005 of node w1");
       isNotReached("contested");
       assertThat(swarm.doctor().check().get(1).differences())
           .extracting(Difference::place)

@@ -65,8 +65,8 @@ class ProgramReaderTest {
           a: {image: a, x-program: {}}                                 | services.a.x-program: write exactly one of jar, main and command
           a: {image: a, x-program: {jar: a.jar, main: A}}              | write exactly one of
           a: {image: a, x-program: {jar: a.jar, options: x}}           | x-program.options: unknown key; write one of
-          a: {image: a, x-program: {command: x, jvm_options: -ea}}     | except with jar or main
-          a: {image: a, x-program: {jar: a.jar, class_path: b.jar}}    | except with main
+          a: {image: a, x-program: {command: x, jvm_options: -ea}}     | defined by jar or main
+          a: {image: a, x-program: {jar: a.jar, class_path: b.jar}}    | defined by main
           a: {image: a, x-program: {command: []}}                      | write a command
           a: {image: a, x-program: {main: A, external_names: perhaps}} | x-program.external_names
           a: {x-program: {jar: a.jar}}                                 | write image, too

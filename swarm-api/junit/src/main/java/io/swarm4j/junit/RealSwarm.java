@@ -181,7 +181,7 @@ final class RealSwarm implements AutoCloseable {
       List<List<LogEntry>> lines = readLogs(failure);
       text = report.summary(lines) + "\n  " + write(report, failure, lines, context);
     } catch (RuntimeException unavailable) {
-      text = "the swarm cannot tell what happened: " + unavailable;
+      text = "no failure report could be collected from the swarm: " + unavailable;
     }
     failure.addSuppressed(new Explanation(text));
   }
@@ -209,7 +209,7 @@ final class RealSwarm implements AutoCloseable {
       Folders.delete(folder);
       report.write(folder, failure, lines);
       context.publishReportEntry("swarm4j.report", folder.toString());
-      return "all of it is in " + folder;
+      return "the full report is in " + folder;
     } catch (IOException unwritable) {
       return "the full report cannot be written to "
           + folder

@@ -37,7 +37,7 @@ public final class SoundnessWatch implements AutoCloseable {
   public void close() throws Exception {
     watch.close();
     if (!breaches.isEmpty()) {
-      throw new AssertionError("the swarm was not sound: " + breaches);
+      throw new AssertionError("the swarm has violated its invariants: " + breaches);
     }
   }
 }

@@ -53,7 +53,9 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
     }
     if (test.awaitSeconds() < 1) {
       throw new ExtensionConfigurationException(
-          "@SwarmTest(awaitSeconds = " + test.awaitSeconds() + "): at least 1 is needed");
+          "@SwarmTest(awaitSeconds = "
+              + test.awaitSeconds()
+              + ") is invalid; set awaitSeconds to 1 or more");
     }
     List<Path> files = files(test, testClass);
     Map<String, String> variables = new HashMap<>(System.getenv());
@@ -173,7 +175,8 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
     try {
       return Path.of(resource.toURI());
     } catch (URISyntaxException invalid) {
-      throw new ExtensionConfigurationException(place + ": " + resource + " is no path", invalid);
+      throw new ExtensionConfigurationException(
+          place + ": " + resource + " cannot be converted to a file path", invalid);
     }
   }
 

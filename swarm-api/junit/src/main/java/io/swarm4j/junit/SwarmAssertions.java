@@ -106,7 +106,7 @@ public final class SwarmAssertions {
   public static void assertSound(Swarm swarm) {
     List<String> breaches = Invariants.check(invariants(), swarm.view());
     if (!breaches.isEmpty()) {
-      throw new AssertionError("the swarm is not sound: " + breaches);
+      throw new AssertionError("the swarm violates its invariants: " + breaches);
     }
   }
 

@@ -171,7 +171,7 @@ public final class SwarmExtension
     }
     if (test.seeds() < 1) {
       throw new ExtensionConfigurationException(
-          "@SwarmTest(seeds = " + test.seeds() + "): at least one run is needed");
+          "@SwarmTest(seeds = " + test.seeds() + ") is invalid; set seeds to 1 or more");
     }
     return LongStream.range(test.firstSeed(), test.firstSeed() + test.seeds());
   }

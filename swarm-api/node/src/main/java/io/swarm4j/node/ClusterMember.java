@@ -336,7 +336,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       otherSecrets.remove(address);
     } else if (Waiting.cause(failure) instanceof PermissionDeniedException
         && otherSecrets.add(address)) {
-      warn(address + " has another secret than this member: configure the same on all");
+      warn(
+          address
+              + " has a different secret from this member; configure the same secret on all"
+              + " members");
     }
   }
 
@@ -355,7 +358,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   public CompletionStage<?> found(String ownAddress) {
     return step(
         () -> {
-          LOG.info("all members of {} are empty: this one founds their swarm", members);
+          LOG.info("no member of {} has stored state, so this member creates the swarm", members);
           enter(() -> node.found(at(ownAddress), settings.cluster(), Availability.ACTIVE));
         });
   }
@@ -370,7 +373,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           Reply reply = claim(leader, new Claim(address, settings.hostname(), request));
           Admission admission = reply.admission();
           if (admission == null) {
-            throw new UnavailableException("waits until " + leader + " has made room for it");
+            throw new UnavailableException(
+                "waits until the leader at "
+                    + leader
+                    + " has a free manager position for this member");
           }
           enter(() -> node.settle(at(ownAddress), Joining.Result.of(pair, admission)));
           if (reply.standing().phase() == Phase.FORMED) {
@@ -384,7 +390,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return Joining.await(meet(leader, claim));
     } catch (UnavailableException refused) {
       throw new UnavailableException(
-          "waits for a place from " + leader + ": " + refused.getMessage(), refused);
+          "waits to be admitted by the leader at " + leader + ": " + refused.getMessage(), refused);
     }
   }
 
@@ -451,7 +457,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   public CompletionStage<?> discard(String why) {
     return step(
         () -> {
-          LOG.warn("this member gives up its copy of the state and joins anew: {}", why);
+          LOG.warn(
+              "this member discards its copy of the state and joins the cluster again: {}", why);
           file.save(Phase.ENTERING, members);
           empty();
         });
@@ -511,7 +518,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     Claim claim = greeting.claim();
     if (claim != null) {
       if (part == null || !caller.members().equals(members)) {
-        throw new UnavailableException("it does not lead the cluster " + caller.members());
+        throw new UnavailableException(
+            "the contacted member is not the leader of the cluster " + caller.members());
       }
       return part.joins().admit(members, claim).thenApply(admission -> new Reply(own, admission));
     }

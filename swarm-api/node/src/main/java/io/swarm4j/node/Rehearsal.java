@@ -56,11 +56,13 @@ final class Rehearsal {
       Bootstrap trial = Bootstrap.trial(settings);
       SslContext server = NodeTls.server(trial::credentials);
       SslContext client = NodeTls.client(trial::credentials, settings.time()).get();
-      LOG.debug("ready for a first swarm, with {} and {}", server, client);
+      LOG.debug("preloaded the certificate and TLS classes by creating {} and {}", server, client);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | LinkageError unfit) {
-      LOG.debug("what hinders this will be told when a swarm is entered", unfit);
+      LOG.debug(
+          "preloading the TLS classes failed; init or join will report the cause if it persists",
+          unfit);
     }
   }
 }

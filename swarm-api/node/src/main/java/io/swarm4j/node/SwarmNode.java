@@ -163,7 +163,7 @@ public final class SwarmNode implements AutoCloseable {
           }
         });
     NodeIdentity identity = resumed.identity();
-    LOG.info("continues as node {} of swarm {}", identity.node(), identity.cluster());
+    LOG.info("this node resumes as node {} of swarm {}", identity.node(), identity.cluster());
   }
 
   private void begin(MemberNode fresh, Runnable work) {
@@ -240,9 +240,9 @@ public final class SwarmNode implements AutoCloseable {
     ClusterMember cluster = configured;
     if (cluster != null) {
       throw new ConflictException(
-          "This node founds or joins the swarm of the members "
+          "This node automatically creates or joins the swarm of the configured members "
               + cluster.members()
-              + " by itself. To init, join or leave by hand, start it without members.");
+              + ". To init, join or leave manually, start the node without a list of members.");
     }
   }
 
@@ -510,7 +510,8 @@ public final class SwarmNode implements AutoCloseable {
         leaving.notifyLeave().toCompletableFuture().join();
       } catch (CompletionException unheard) {
         LOG.warn(
-            "no manager heard that this node leaves; remove it there: {}",
+            "no manager could be notified that this node leaves the swarm; remove the node on a"
+                + " manager: {}",
             Waiting.cause(unheard).getMessage());
       }
     }

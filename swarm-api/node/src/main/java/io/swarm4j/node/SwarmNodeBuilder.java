@@ -580,19 +580,19 @@ public final class SwarmNodeBuilder {
             Code.MISSING,
             "secret",
             "",
-            "a secret that all members have")
+            "a secret that all members share; it is required when members is set")
         .that(
             members != null || secrets.isEmpty(),
             Code.MISSING,
             "members",
             "",
-            "the members that have the secret")
+            "the addresses of the members; they are required when secret is set")
         .that(
             members != null || clusterId == null,
             Code.MISSING,
             "members",
             "",
-            "the members of the cluster that has the id")
+            "the addresses of the members; they are required when clusterId is set")
         .orThrow();
     NodeSettings settings = settings();
     NodeDirectory opened = NodeDirectory.open(directory);

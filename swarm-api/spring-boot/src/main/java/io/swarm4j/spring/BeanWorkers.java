@@ -131,11 +131,12 @@ final class BeanWorkers
     for (WorkerMethod method : methods) {
       method.require(
           known != null,
-          "the application makes its own swarm; inject the bean of type Workers there, and pass it"
-              + " to the builder's declare");
+          "the application creates its own swarm, which does not declare this worker; inject the"
+              + " bean of type Workers there, and pass it to the builder's declare method");
       method.require(
           known != null && known.stream().anyMatch(method::isSameAs),
-          "the bean's declared type does not show the method; let its @Bean method return the class");
+          "the bean's declared type does not have this method; let its @Bean method return the"
+              + " class that declares the method");
       method.checkProxy();
     }
   }

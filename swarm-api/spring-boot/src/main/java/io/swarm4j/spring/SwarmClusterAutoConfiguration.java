@@ -138,7 +138,8 @@ class SwarmClusterAutoConfiguration {
 
   private static void check(SwarmProperties swarm, ClusterProperties cluster) {
     boolean named = cluster.dnsName() != null;
-    String alone = "no such property in a cluster, where each process is one manager";
+    String alone =
+        "no value; remove this property, because each process of a cluster is exactly one manager";
     Check.of("swarm4j")
         .that(
             named == cluster.members().isEmpty(),
@@ -149,14 +150,14 @@ class SwarmClusterAutoConfiguration {
             named == (cluster.expected() != null),
             "cluster.expected",
             cluster.expected() == null ? "" : cluster.expected(),
-            "the number of members with swarm4j.cluster.dns-name, and only with that")
+            "the number of members if swarm4j.cluster.dns-name is set, and no value otherwise")
         .that(cluster.secret() != null, Code.MISSING, "cluster.secret", "", "a shared secret")
         .that(
             swarm.dataDirectory() != null,
             Code.MISSING,
             "data-directory",
             "",
-            "a directory of this member's own")
+            "a directory that only this member uses")
         .that(swarm.managers() == 1, "managers", swarm.managers(), alone)
         .that(swarm.workers() == 0, "workers", swarm.workers(), alone)
         .orThrow();

@@ -64,22 +64,27 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     this.method = method;
     List<Annotation> all = annotations(method);
     this.annotation = all.get(0);
-    require(all.size() == 1, "a method is one kind of worker; remove one of its annotations");
-    require(!Modifier.isStatic(method.getModifiers()), "it must not be static");
+    require(
+        all.size() == 1,
+        "a method can be only one kind of worker; remove all but one of its worker annotations");
+    require(!Modifier.isStatic(method.getModifiers()), "the method must not be static");
     require(
         !AnnotatedElementUtils.hasAnnotation(method, Async.class)
             && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class),
-        "with @Async its work would outlive its lease; a worker has a thread of its own");
+        "with @Async the method's work would outlive its lease; remove @Async, because a worker"
+            + " already runs on its own thread");
     require(
         !AnnotatedElementUtils.hasAnnotation(method, Scheduled.class),
-        "with @Scheduled it would run on every member; use @Cron alone");
+        "with @Scheduled the method would run on every member; remove @Scheduled, and use @Cron"
+            + " alone");
     Class<?> returned = method.getReturnType();
     require(
         returned == void.class
             || (annotation instanceof Job && CONVERSIONS.canConvert(returned, String.class)),
-        "it returns "
+        "the method returns "
             + returned.getSimpleName()
-            + "; return only when the work is done, with nothing, or from a @Job with a string");
+            + "; declare it void and return only when the work is done (a @Job may also return a"
+            + " value that Spring converts to a string)");
     this.parameters = parameters();
   }
 
@@ -108,11 +113,11 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
           isLease
               ? types[i].isAssignableFrom(lease)
               : annotation instanceof Job && CONVERSIONS.canConvert(String.class, types[i]),
-          "it takes a "
+          "the method takes a "
               + types[i].getSimpleName()
-              + "; it can take a "
+              + ", but it can take only a "
               + lease.getSimpleName()
-              + (annotation instanceof Job ? ", and what Spring converts from a string" : ""));
+              + (annotation instanceof Job ? " and types that Spring converts from a string" : ""));
       if (!isLease) {
         own.add(names == null ? "" : names[i]);
       }
@@ -120,15 +125,16 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     if (annotation instanceof Job job && job.parameters().length > 0) {
       require(
           job.parameters().length >= own.size(),
-          "it has "
+          "the method has "
               + own.size()
-              + " arguments, but names only "
+              + " arguments, but @Job(parameters) names only "
               + Arrays.toString(job.parameters()));
       return List.of(job.parameters());
     }
     require(
         !own.contains(""),
-        "the names of its arguments are unknown; compile with -parameters, or list them in the annotation");
+        "the names of the method's arguments are unknown; compile with -parameters, or list them in"
+            + " the annotation");
     return own;
   }
 
@@ -161,7 +167,9 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     if (sharded.countString().isEmpty()) {
       return sharded.value();
     }
-    require(sharded.value() == 0, "it has both a value and a countString; remove one");
+    require(
+        sharded.value() == 0,
+        "the annotation has both a value and a countString; remove one of them");
     String text = resolve(sharded.countString());
     require(text.matches("\\d{1,9}"), "countString is '" + text + "'; give a number of shards");
     return Integer.parseInt(text);
@@ -186,7 +194,8 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     require(
         !AopUtils.isCglibProxy(target)
             || !(Modifier.isFinal(modifiers) || Modifier.isPrivate(modifiers)),
-        "the bean is a proxy, which cannot pass on a private or final method; make it neither");
+        "the bean is a proxy, which cannot delegate a private or final method; remove that"
+            + " modifier");
     try {
       Method found = AopUtils.selectInvocableMethod(method, target.getClass());
       ReflectionUtils.makeAccessible(found);

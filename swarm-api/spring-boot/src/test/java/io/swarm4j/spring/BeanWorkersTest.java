@@ -241,12 +241,12 @@ class BeanWorkersTest {
 
   static Stream<Arguments> mistakes() {
     return Stream.of(
-        Arguments.of(WrongArgument.class, "it takes a Shard; it can take a Lease"),
+        Arguments.of(WrongArgument.class, "the method takes a Shard, but it can take only a Lease"),
         Arguments.of(NoCount.class, "consume.count: '0'"),
         Arguments.of(WrongCron.class, "for the hour, not '25'"),
         Arguments.of(WrongZone.class, "Mars"),
         Arguments.of(Asynchronous.class, "would outlive its lease"),
-        Arguments.of(ReturnsEarly.class, "it returns CompletableFuture"),
+        Arguments.of(ReturnsEarly.class, "the method returns CompletableFuture"),
         Arguments.of(SameName.class, "a name that no other worker has"),
         Arguments.of(BehindAnInterface.class, "let its @Bean method return the class"),
         Arguments.of(OwnSwarm.class, "pass it to the builder's declare"));

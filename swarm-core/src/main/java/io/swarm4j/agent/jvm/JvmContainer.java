@@ -209,7 +209,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   private Entry prepared() {
     Entry found = image;
     if (found == null) {
-      throw new IllegalStateException("start comes after prepare");
+      throw new IllegalStateException("the container has not been prepared; call prepare first");
     }
     return found;
   }
@@ -377,7 +377,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
       return CompletableFuture.completedFuture(new ProbeResult(false, -1, "the task does not run"));
     }
     if (probesRunning.get() >= MAX_PROBES) {
-      String text = "earlier probes still run though their time is over";
+      String text =
+          "earlier probes have timed out but are still running; a probe must respond to interrupts";
       return CompletableFuture.completedFuture(new ProbeResult(false, -1, text));
     }
     return work.callWithin(

@@ -384,7 +384,8 @@ public interface JvmTask {
    *     instead of the task's own code
    */
   default void result(String result) {
-    throw new UnsupportedOperationException("only the code of a task has a result");
+    throw new UnsupportedOperationException(
+        "only a task's own code can set a result; a command that runs in the task cannot");
   }
 
   /**

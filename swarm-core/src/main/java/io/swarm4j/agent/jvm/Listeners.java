@@ -174,7 +174,7 @@ final class Listeners {
       }
     } catch (IOException closed) {
       if (!task.isEnding()) {
-        task.err().println("no longer accepts connections: " + closed);
+        task.err().println("the task no longer accepts connections: " + closed);
       }
     }
   }

@@ -275,7 +275,10 @@ final class LiveTask implements JvmTask {
     String left = teardown.describe();
     if (!left.isEmpty()) {
       threads.leaveBehind(context.task());
-      LOG.warn("task={} is left behind: {}", name(), left);
+      LOG.warn(
+          "task={} is left behind, because its runtime is closed while its threads still run: {}",
+          name(),
+          left);
     }
     end(exit == null ? new Exit(KILLED, false, "") : exit);
   }
@@ -592,7 +595,7 @@ final class LiveTask implements JvmTask {
     try {
       code.run();
     } catch (ExitSignal asked) {
-      LOG.debug("a thread of task={} left its code, because the task ends", name());
+      LOG.debug("a thread of task={} was terminated, because the task is exiting", name());
     } catch (Throwable failure) {
       if (!isEnding()) {
         failure.printStackTrace(err());

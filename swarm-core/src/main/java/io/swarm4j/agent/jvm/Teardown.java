@@ -148,8 +148,9 @@ final class Teardown {
       for (Thread thread : working) {
         if (!interrupted.contains(thread) && census.claimed().contains(thread)) {
           LOG.warn(
-              "task={} is fenced, so its end interrupts the thread \"{}\" that it has started; start"
-                  + " a shared thread outside of the task, and the task's own with JvmTask.spawn",
+              "task={} is fenced, so the thread \"{}\" that it has started is interrupted when the"
+                  + " task ends; start shared threads outside of the task, and start the task's own"
+                  + " threads with JvmTask.spawn",
               task,
               thread.getName());
         }

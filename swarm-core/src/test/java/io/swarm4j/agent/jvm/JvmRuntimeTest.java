@@ -454,7 +454,7 @@ class JvmRuntimeTest {
   private static Container.ProbeResult probeOnceFree(Container container, Probe probe)
       throws Exception {
     Container.ProbeResult result = await(container.probe(probe, LONG));
-    while (result.output().startsWith("earlier probes still run")) {
+    while (result.output().startsWith("earlier probes have timed out")) {
       Thread.onSpinWait();
       result = await(container.probe(probe, LONG));
     }
