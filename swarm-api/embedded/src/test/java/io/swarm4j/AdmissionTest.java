@@ -308,9 +308,9 @@ class AdmissionTest {
 
     assertThatThrownBy(() -> swarm.services().create(WEB))
         .isInstanceOf(PermissionDeniedException.class)
-        .hasMessageContainingAll("link 1 failed", "globex");
+        .hasMessageContainingAll("hook 1 failed", "globex");
     assertThatThrownBy(() -> acme.services().create(WEB))
-        .hasMessageContaining("link 1 failed")
+        .hasMessageContaining("hook 1 failed")
         .hasMessageNotContaining("globex")
         .hasNoCause();
     assertThat(acme.services().create(NEW).name()).isEqualTo("new");

@@ -242,7 +242,7 @@ class BadInputTest {
             Fault.Code.CONTRADICTION,
             "task.dependsOn",
             "api -> api",
-            "do not wait for each other"),
+            "dependencies without a cycle"),
         create(
             "dependency on a service that does not exist",
             spec -> task(spec, it -> it.withDependsOn(List.of(new Dependency("db", null, false)))),

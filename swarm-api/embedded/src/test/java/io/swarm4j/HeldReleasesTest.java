@@ -475,8 +475,8 @@ class HeldReleasesTest {
                             web.task()
                                 .container()
                                 .withMounts(List.of(Mount.volume("data", "/data"))))),
-            "a rollback is not held", web.withRollback(CANARY),
-            "a share only with canaries", web(UpdatePolicy.DEFAULT.withCanaryShare(5)),
+            "a rollback always starts immediately", web.withRollback(CANARY),
+            "canaryShare requires canaries", web(UpdatePolicy.DEFAULT.withCanaryShare(5)),
             "set the fields of UpdatePolicy",
                 web.withLabels(Map.of("swarm4j.update.canaries", "1")));
     refused.forEach(

@@ -139,7 +139,7 @@ class MovePlanTest {
             task ->
                 assertThat(task.text())
                     .isEqualTo(
-                        "web may miss none of its tasks"
+                        "web does not allow any task to be missing"
                             + " (would help: label swarm4j.moves.max-missing=1)"));
     assertThat(plan.duration()).isBetween(TIMEOUT, TIMEOUT.plusSeconds(5));
     assertThat(plan.services().get(0).fewestRunning()).isEqualTo(2);

@@ -192,7 +192,7 @@ class ScopedReferencesTest {
   @Test
   void theIngressNetworkIsTheOperators() {
     assertThatThrownBy(() -> acme.networks().create(NetworkSpec.overlay("in").withIngress(true)))
-        .hasMessageContaining("the ingress network is the operator's");
+        .hasMessageContaining("only the operator of the swarm can create the ingress network");
   }
 
   @Test

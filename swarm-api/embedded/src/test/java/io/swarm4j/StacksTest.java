@@ -266,7 +266,7 @@ class StacksTest {
         .isInstanceOf(InvalidSpecException.class)
         .hasMessage(
             "stack.yml:6:3: secrets.root_pass: the external secret 'root_pass' does not exist;"
-                + " create it first, or remove 'external' to have it made");
+                + " create it first, or remove 'external' so that the stack creates it");
     assertThat(stacks.list()).isEmpty();
     assertThat(sim.swarm.networks().list()).hasSize(1);
     sim.swarm.secrets().create(SecretSpec.of("root_pass", "s3cret"));
@@ -362,7 +362,7 @@ class StacksTest {
     assertThat(stacks.deploy(read("a", changed)).warnings())
         .containsExactly(
             "a_old: running tasks keep the former version of config a_site; set x-on-change to"
-                + " restart, signal or hot to have them follow");
+                + " restart, signal or hot so that they receive new versions");
     assertThat(stacks.deploy(read("a", changed)).warnings()).isEmpty();
   }
 

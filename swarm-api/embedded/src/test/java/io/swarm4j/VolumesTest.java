@@ -279,7 +279,8 @@ class VolumesTest {
     String home = home("db");
     lose(loss, home);
     assertThat(sim.wanted("db")).anyMatch(task -> task.state() == TaskState.PENDING);
-    assertThat(sim.swarm.volumes().explain("data").toString()).contains("awaited by db.1");
+    assertThat(sim.swarm.volumes().explain("data").toString())
+        .contains("tasks are waiting for this volume: db.1");
 
     switch (remedy) {
       case "policy" -> services.update("db", spec -> spec.withLabels(policy("prefers")));

@@ -100,6 +100,6 @@ class MixedRuntimesTest {
 
     assertThatThrownBy(() -> Swarm.builder().addRuntime(kernel).start())
         .hasMessageContaining("KernelDocker")
-        .hasMessageContaining("make it the node's one runtime");
+        .hasMessageContaining("make this the node's only runtime");
   }
 }

@@ -114,7 +114,7 @@ class ServersTest {
       assertThatThrownBy(
               () ->
                   one.swarm().update(cluster.meta().version(), cluster.spec().withDataPathPort(0)))
-          .hasMessageContaining("5789, with which the swarm began");
+          .hasMessageContaining("5789, because the port cannot be changed");
     }
   }
 

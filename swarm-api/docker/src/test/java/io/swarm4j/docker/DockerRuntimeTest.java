@@ -374,7 +374,7 @@ class DockerRuntimeTest {
 
     assertThatThrownBy(() -> started(task))
         .isInstanceOf(TaskFailure.class)
-        .hasMessageContaining("cannot be given to uid app");
+        .hasMessageContaining("cannot be assigned to uid app");
   }
 
   @Test

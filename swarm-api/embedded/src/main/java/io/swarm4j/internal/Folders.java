@@ -110,11 +110,12 @@ public final class Folders {
       Files.setAttribute(file, attribute, Integer.parseInt(id));
     } catch (FileSystemException | NumberFormatException refused) {
       throw new IOException(
-          "a secret or config cannot be given to "
+          "the file of a secret or config cannot be assigned to "
               + attribute.substring("unix:".length())
               + " "
               + id
-              + ": that takes a number, and a JVM that runs as root; this one runs as "
+              + ": changing the owner requires a numeric id and a JVM that runs as root, but this"
+              + " JVM runs as "
               + present,
           refused);
     }

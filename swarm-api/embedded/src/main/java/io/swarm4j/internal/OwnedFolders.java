@@ -49,7 +49,11 @@ public final class OwnedFolders {
           List.of(surroundings(), Long.toString(pid), keeper),
           StandardOpenOption.CREATE_NEW);
     } catch (IOException failure) {
-      LOG.debug("{} stays if this process is killed", folder, failure);
+      LOG.debug(
+          "the owner of {} could not be recorded, so the folder will not be cleaned up if this"
+              + " process is killed",
+          folder,
+          failure);
     }
   }
 
@@ -83,10 +87,10 @@ public final class OwnedFolders {
           if (isAbandoned(folder, here)) {
             first.accept(folder);
             delete(folder);
-            LOG.debug("{} is deleted: the process that owned it is gone", folder);
+            LOG.debug("deleted {}, because the process that owned it no longer exists", folder);
           }
         } catch (IOException | RuntimeException failure) {
-          LOG.debug("{} stays", folder, failure);
+          LOG.debug("the leftover folder {} could not be checked or deleted", folder, failure);
         }
       }
     } catch (IOException | DirectoryIteratorException failure) {

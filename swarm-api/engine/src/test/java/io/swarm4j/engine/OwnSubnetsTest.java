@@ -126,8 +126,7 @@ class OwnSubnetsTest {
         .containsExactly(
             "network app_own: the user-space data plane cannot carry subnet 10.0.9.0/24; the"
                 + " network gets the next free one",
-            "app_web: address 10.0.9.5 is not one of network app_own; the task gets the next free"
-                + " one");
+            "app_web: address 10.0.9.5 is outside the subnets of network app_own; the task gets the next free address");
     assertThat(swarm.stacks().await("app", LONG).isConverged()).isTrue();
     assertThat(swarm.networks().get("app_own").pools())
         .singleElement()

@@ -186,7 +186,7 @@ class ProcessRuntimeTest {
     if (System.getProperty("user.name").equals("root")) {
       assertThat(output(start(given))).containsExactly("12 34 440");
     } else {
-      assertThatThrownBy(() -> start(given)).hasMessageContaining("cannot be given to uid 12");
+      assertThatThrownBy(() -> start(given)).hasMessageContaining("cannot be assigned to uid 12");
     }
 
     assertThatThrownBy(
@@ -194,7 +194,8 @@ class ProcessRuntimeTest {
                 start(
                     TestTask.of(spec)
                         .secret(new FileTarget("pass", "alice", "0", 0440), Payload.of("x"))))
-        .hasMessageContaining("cannot be given to uid alice: that takes a number");
+        .hasMessageContaining(
+            "cannot be assigned to uid alice: changing the owner requires a numeric id");
   }
 
   @Test

@@ -363,7 +363,8 @@ public final class AdmissionChain implements AutoCloseable {
         return CompletableFuture.failedFuture(
             new ConflictException(
                 ConflictException.Kind.OUT_OF_SEQUENCE,
-                asked.get(0) + " changed each time that it was admitted; try again"));
+                asked.get(0)
+                    + " was changed by another request during every admission review; try again"));
       }
       View reviewedOn = before;
       ReadSet reads = new ReadSet();

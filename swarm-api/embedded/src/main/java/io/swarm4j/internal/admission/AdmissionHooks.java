@@ -102,9 +102,10 @@ final class AdmissionHooks implements AutoCloseable {
     if (step == MAX_PASSES * links.size()) {
       return CompletableFuture.failedFuture(
           new PermissionDeniedException(
-              "the admission links keep changing "
+              "the admission hooks keep changing "
                   + names(proposals)
-                  + "; a link must not change its own result, nor undo that of another"));
+                  + "; a hook must not change its own result again or undo the change of another"
+                  + " hook"));
     }
     return ask(step % links.size(), proposals, state)
         .thenCompose(left -> from(step + 1, left.equals(proposals) ? agreed + 1 : 1, left, state));
@@ -170,7 +171,7 @@ final class AdmissionHooks implements AutoCloseable {
    * shown the failure's message, which may contain data of other tenants.
    */
   private static PermissionDeniedException failed(int index, Proposal proposal, Throwable failure) {
-    String text = proposal + " is not admitted: admission link " + (index + 1) + " failed";
+    String text = proposal + " is not admitted: admission hook " + (index + 1) + " failed";
     LOG.warn("scope='{}': {}", proposal.scope(), text, failure);
     return proposal.scope().isEmpty()
         ? new PermissionDeniedException(text + " with " + failure, failure)
@@ -180,7 +181,7 @@ final class AdmissionHooks implements AutoCloseable {
   private static PermissionDeniedException late(int index, List<Proposal> asked, Duration limit) {
     String text =
         names(asked)
-            + " is not admitted: admission link "
+            + " is not admitted: admission hook "
             + (index + 1)
             + " did not answer within "
             + Sentences.span(limit);

@@ -69,7 +69,9 @@ public enum CronCalendar implements JobCalendar {
     try {
       return new CronExpression(schedule.cron());
     } catch (IllegalArgumentException malformed) {
-      LOG.warn("a job's schedule is never due, because it needs {}", malformed.getMessage());
+      LOG.warn(
+          "the stored schedule of a job is invalid, so it never triggers a run (expected: {})",
+          malformed.getMessage());
       return null;
     }
   }
@@ -140,15 +142,17 @@ public enum CronCalendar implements JobCalendar {
           ? fault(
               Fault.Code.UNSUPPORTED,
               schedule,
-              "five fields with numbers, rising ranges and steps within a field's range, which managers of 0.2.0"
-                  + " can read, too; or finish the upgrade first")
+              "five fields with numbers, ascending ranges and steps within the range of each field,"
+                  + " because managers of 0.2.0 cannot read other forms; simplify the schedule, or"
+                  + " finish the upgrade first")
           : List.of();
     } catch (IllegalArgumentException malformed) {
       return fault(
           Fault.Code.INVALID,
           schedule,
           malformed.getMessage()
-              + "; the fields are minute hour day-of-month month day-of-week, as in 30 2 * * 1-5, or these with the second in front");
+              + "; the fields are minute hour day-of-month month day-of-week, as in 30 2 * * 1-5,"
+              + " or these with the second in front");
     }
   }
 

@@ -80,7 +80,9 @@ final class HookRequest implements Request {
     }
     if (!proposal.mayBecome(changed)) {
       throw new IllegalArgumentException(
-          "a link cannot change " + proposal + " like this; see Admission.Request.change");
+          "an admission hook cannot change "
+              + proposal
+              + " in this way; see Admission.Request.change for the changes that are allowed");
     }
     proposal = proposal.with(changed);
   }

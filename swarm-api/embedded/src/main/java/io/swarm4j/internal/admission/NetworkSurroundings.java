@@ -57,7 +57,8 @@ public record NetworkSurroundings(
               Fault.Code.UNSUPPORTED,
               "pools[0].subnet",
               spec.pools().get(0).subnet().toString(),
-              "none: the swarm chooses the subnets of a scope's networks"));
+              "no subnet, because the swarm chooses the subnets of a scope's networks; remove the"
+                  + " subnet"));
     }
     return faults;
   }

@@ -148,7 +148,7 @@ record Proposal(
     } else if (object instanceof Config config && after instanceof ConfigSpec spec) {
       return new Config(config.id(), config.meta(), spec, config.version());
     }
-    throw new IllegalStateException("links cannot change " + this);
+    throw new IllegalStateException("admission hooks cannot change " + this);
   }
 
   /** Returns only the kind and name of the object, because the specs may contain secrets. */

@@ -71,6 +71,6 @@ public final class ReferenceWarnings {
     return service
         + ": no node has a network "
         + network
-        + " of its own, since none runs containers; tasks use the addresses of the machine";
+        + ", because no node runs containers; the tasks use the addresses of the machine instead";
   }
 }

@@ -75,26 +75,28 @@ final class ReleaseCheck {
             Fault.Code.CONTRADICTION,
             "rollback",
             ReleaseLabels.write(spec.effectiveRollback()).keySet(),
-            "no jobs, canaries or approval: a rollback is not held; set them in the update policy")
+            "no jobs, canaries or approval, because a rollback always starts immediately; set them"
+                + " in the update policy instead")
         .that(
             policy.canaryShare() == null || policy.canaries() > 0,
             Fault.Code.CONTRADICTION,
             "update.canaryShare",
             policy.canaryShare(),
-            "a share only with canaries; set their number, too")
+            "canaryShare requires canaries; set the number of canaries, or remove canaryShare")
         .that(
             policy.promoteAfter() == null || policy.canaries() > 0 || policy.approval(),
             Fault.Code.CONTRADICTION,
             "update.promoteAfter",
             policy.promoteAfter(),
-            "a time only with canaries or approval; set one of them, too")
+            "promoteAfter requires canaries or approval; set one of them, or remove promoteAfter")
         .that(
             !LabelReader.isAny(ReleaseLabels.PREFIX, spec.labels())
                 || (present != null && LabelReader.isAny(ReleaseLabels.PREFIX, present.labels())),
             Fault.Code.UNSUPPORTED,
             "labels",
             ReleaseLabels.PREFIX + "*",
-            "these labels in compose files and the docker CLI only; in Java, set the fields of UpdatePolicy");
+            "no such labels, because they work only in compose files and the docker CLI; in Java,"
+                + " set the fields of UpdatePolicy");
     if (policy.canaries() > 0) {
       canaries(check, spec, policy);
     }
@@ -115,7 +117,7 @@ final class ReleaseCheck {
             Fault.Code.CONTRADICTION,
             "update.canaryShare",
             share,
-            "0 or none with the endpoint mode dnsrr, where clients choose the task");
+            "0 or no value, because clients choose the task themselves in the endpoint mode dnsrr");
   }
 
   /** Returns the reason why the service cannot run canary tasks, or an empty string if it can. */

@@ -99,8 +99,8 @@ final class RestrictedFields {
       Pattern.compile("(no)?exec|nosuid|nodev|noatime|(uid|gid|mode)=[0-9]+");
   private static final Pattern NO_NEW_PRIVILEGES = Pattern.compile("no-new-privileges([=:]true)?");
 
-  private static final String NO_NODE = "no placeholders for the node";
-  private static final String NO_SETTINGS = "no labels that are settings of the swarm";
+  private static final String NO_NODE = "no placeholders that refer to .Node";
+  private static final String NO_SETTINGS = "no labels that are reserved for the swarm's settings";
 
   static final FieldRules<RestrictedFields> RULES = new FieldRules<>();
 
@@ -120,7 +120,8 @@ final class RestrictedFields {
             "labels",
             Map.Entry.class,
             label -> isFree(label) || isOwnSetting(label),
-            NO_SETTINGS + " beyond balancing, names and moves, and a drain of at most 5m")
+            NO_SETTINGS
+                + ", except for load balancing, DNS and moves, with swarm4j.lb.drain at most 5m")
         .open(ServiceMode.Replicated.class, "replicas")
         .open(ServiceMode.ReplicatedJob.class, "maxConcurrent totalCompletions")
         .open(UpdatePolicy.class, "parallelism delay failureAction monitor maxFailureRatio")
@@ -181,7 +182,7 @@ final class RestrictedFields {
             "network",
             String.class,
             RestrictedFields::isOverlay,
-            its -> "an overlay network, none of the host")
+            its -> "an overlay network instead of a network of the host")
         .open(NetworkAttachmentSpec.class, "aliases address")
         .closed(NetworkAttachmentSpec.class, "driverOptions", "no options")
         .open(Dependency.class, "service condition stopInReverse");
@@ -272,7 +273,10 @@ final class RestrictedFields {
         .open(HealthCheck.Probe.Shell.class, "line")
         .open(HealthCheck.Probe.Http.class, "port path")
         .open(HealthCheck.Probe.Tcp.class, "port")
-        .closed(HealthCheck.Probe.Callback.class, "name", "no callback of the node's program");
+        .closed(
+            HealthCheck.Probe.Callback.class,
+            "name",
+            "no callback probes, which run code of the application that hosts the node");
     for (Class<?> times : List.of(HealthCheck.class, HealthTimes.class)) {
       RULES
           .open(times, "timeout retries startPeriod")
@@ -307,9 +311,9 @@ final class RestrictedFields {
             "affinities",
             Affinity.class,
             RestrictedFields::isAboutOwn,
-            its -> "no rules about services of others")
+            its -> "only affinities to services of the same stack")
         .open(Affinity.class, "kind service attribute weight")
-        .closed(Placement.class, "wishes", "no wishes for nodes")
+        .closed(Placement.class, "wishes", "no soft constraints")
         .open(SoftConstraint.class, "constraint weight")
         .closed(Placement.class, "priority", "no priority");
   }
@@ -326,7 +330,7 @@ final class RestrictedFields {
             option -> option.getKey().equals("encrypted"),
             "no option but encrypted")
         .closed(NetworkSpec.class, "ingress", "no ingress network")
-        .closed(NetworkSpec.class, "pools", "no subnet; the network gets a free one")
+        .closed(NetworkSpec.class, "pools", "no subnet; the swarm assigns a free subnet")
         .open(NetworkSpec.IpPool.class, "subnet range gateway reserved")
         .open(ExecSpec.class, "command env workingDir user stdin tty size actor")
         .given(
@@ -334,7 +338,7 @@ final class RestrictedFields {
             "processes",
             Object.class,
             (its, set) -> its.spec instanceof ExecSpec top && isPlainListing(top.command()),
-            its -> "a list of processes without options, because the node runs ps")
+            its -> "only ps or ps -ef, because the command runs on the node")
         .open(TerminalSize.class, "columns rows");
     for (Class<?> payload : List.of(SecretSpec.class, ConfigSpec.class)) {
       RULES

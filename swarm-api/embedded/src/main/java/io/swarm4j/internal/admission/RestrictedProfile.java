@@ -83,7 +83,7 @@ public record RestrictedProfile(
                       !RestrictedFields.readsNode(value),
                       "job.parameters",
                       name,
-                      "no placeholders for the node in the restricted profile"));
+                      "in the restricted profile, no placeholders that refer to .Node"));
       check.orThrow();
     }
   }

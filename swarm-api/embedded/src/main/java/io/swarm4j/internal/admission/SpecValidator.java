@@ -303,7 +303,7 @@ public final class SpecValidator {
         Fault.Code.CONTRADICTION,
         "task.dependsOn",
         String.join(" -> ", cycle),
-        "services that do not wait for each other; leave out one of these");
+        "dependencies without a cycle; remove one of these dependencies");
   }
 
   /**
@@ -430,7 +430,7 @@ public final class SpecValidator {
         Fault.Code.UNSUPPORTED,
         "ingress",
         true,
-        "false: the ingress network is the operator's");
+        "false, because only the operator of the swarm can create the ingress network");
     check.addAll(surroundings.check(state, spec, self));
     check.orThrow();
   }

@@ -181,7 +181,7 @@ final class StateCapacity {
     return new ConflictException(
         "the manager's memory is too small for an object of "
             + (bytes >> 10)
-            + " KiB, a service's earlier specs and runs included; it takes "
+            + " KiB (for a service, this includes its earlier specs and runs); the limit is "
             + (maxObject >> 10)
             + " KiB. Move large values into configs, or have the operator give the managers a"
             + " larger heap");

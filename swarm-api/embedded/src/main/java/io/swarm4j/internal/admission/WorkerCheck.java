@@ -38,7 +38,7 @@ public final class WorkerCheck {
               Fault.Code.UNSUPPORTED,
               "labels",
               WorkerLabels.KIND,
-              "another label: this one marks the workers that nodes declare")
+              "another label, because this label is reserved for the workers that nodes declare")
           .orThrow();
       return;
     }

@@ -40,7 +40,8 @@ public record ClusterApi(Host host) {
                   spec.dataPathPort() == present.spec().dataPathPort(),
                   "dataPathPort",
                   spec.effectiveDataPathPort(),
-                  present.spec().effectiveDataPathPort() + ", with which the swarm began")
+                  present.spec().effectiveDataPathPort()
+                      + ", because the port cannot be changed after the swarm has been created")
               .orThrow();
           Cluster next =
               change.apply(
@@ -74,8 +75,8 @@ public record ClusterApi(Host host) {
     boolean wanted = cluster.spec().autoLock();
     if (wanted && !processes) {
       throw new ConflictException(
-          "autoLock is for managers that are processes of their own: those of an embedded swarm"
-              + " start and end with their program");
+          "autoLock requires managers that run as separate processes, but the managers of an"
+              + " embedded swarm start and stop with the application; turn autoLock off");
     }
     return wanted == (cluster.unlockKey() != null)
         ? cluster

@@ -205,7 +205,8 @@ final class JobCall {
     if (tx.serviceNamed(job) == null
         && !host.isTenant()
         && (isDeclaredHere() || DeclaredServices.isExpected(tx, job))) {
-      return "the leader has not created the declared job; if it refuses to, its log says why";
+      return "the leader has not created the declared job yet; check the leader's log for a"
+          + " rejected declaration";
     }
     Service present = JobsApi.find(tx, job);
     current.service = present.id();

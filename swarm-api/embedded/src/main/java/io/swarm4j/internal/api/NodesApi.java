@@ -283,7 +283,9 @@ public record NodesApi(Host host) implements Nodes {
     Runtime runtime = host.nodes().runtimes().get(node);
     if (runtime == null) {
       throw new UnavailableException(
-          "node " + node + " does not run in this process: ask it for its volumes itself");
+          "node "
+              + node
+              + " does not run in this process; access its volumes through the API of that node");
     }
     return runtime.volumes();
   }

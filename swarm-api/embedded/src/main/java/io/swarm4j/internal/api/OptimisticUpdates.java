@@ -133,11 +133,11 @@ public final class OptimisticUpdates {
 
   private static UnavailableException contended(Update<?, ?> update) {
     return new UnavailableException(
-        "others changed "
+        "other requests changed "
             + update.object()
-            + " before each attempt to update it for "
+            + " before every attempt to update it, for a total of "
             + RequestContext.TIMEOUT.toSeconds()
-            + " s; this update was not stored. Try again");
+            + " s; this update was not stored, so try again");
   }
 
   /** Thrown to abort a request whose update function received a spec that is no longer current. */

@@ -68,7 +68,7 @@ final class PushedLogs implements LogReceiver, AutoCloseable {
       try {
         call.run();
       } catch (RuntimeException fault) {
-        LOG.warn("a receiver of log lines failed; its reading ends", fault);
+        LOG.warn("a log receiver threw an exception, so its subscription is closed", fault);
         close();
       }
     }

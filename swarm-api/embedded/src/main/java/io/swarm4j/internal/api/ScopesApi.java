@@ -110,7 +110,9 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
     Scope scope = state.scopeNamed(Objects.requireNonNull(name, "name"));
     if (scope == null) {
       throw name.isEmpty()
-          ? new NotFoundException("the default scope has no record and no quota; name another")
+          ? new NotFoundException(
+              "the default scope is not a stored object and has no quota; pass the name of another"
+                  + " scope")
           : NotFoundException.of("scope", name);
     }
     return scope;

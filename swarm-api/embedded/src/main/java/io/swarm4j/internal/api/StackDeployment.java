@@ -148,7 +148,8 @@ final class StackDeployment {
                     + external.kind().name().toLowerCase(Locale.ROOT)
                     + " '"
                     + external.name()
-                    + "' does not exist; create it first, or remove 'external' to have it made"));
+                    + "' does not exist; create it first, or remove 'external' so that the stack"
+                    + " creates it"));
       }
     }
     return missing;
@@ -167,9 +168,9 @@ final class StackDeployment {
         warnings.add(
             "network "
                 + spec.name()
-                + " keeps the subnet that it has; for "
+                + " keeps its current subnet; to use "
                 + spec.pools().get(0).subnet()
-                + " remove the stack first");
+                + ", remove the stack first");
       }
       Check.of("NetworkSpec")
           .that(
@@ -267,7 +268,7 @@ final class StackDeployment {
                 + ": running tasks keep the former version of "
                 + (reference.isSecret() ? "secret " : "config ")
                 + reference.target()
-                + "; set x-on-change to restart, signal or hot to have them follow");
+                + "; set x-on-change to restart, signal or hot so that they receive new versions");
       }
     }
   }
@@ -300,9 +301,9 @@ final class StackDeployment {
             spec.name()
                 + ": address "
                 + address
-                + " is not one of network "
+                + " is outside the subnets of network "
                 + wish.network()
-                + "; the task gets the next free one");
+                + "; the task gets the next free address");
       }
     }
     return spec.withTask(spec.task().withNetworks(usable));

@@ -89,7 +89,7 @@ public record UsageApi(Host host) {
       if (node.manager() != null && node.manager().leader() && isOld(node)) {
         throw new UnavailableException(
             what
-                + " is missing: the leader "
+                + " is not available: the leader "
                 + node.hostname()
                 + " runs a release before 0.3.0; upgrade it");
       }
@@ -130,6 +130,6 @@ public record UsageApi(Host host) {
   }
 
   private static UnavailableException unavailable(String why) {
-    return new UnavailableException("usage cannot be told now: " + why);
+    return new UnavailableException("usage is currently unavailable: " + why);
   }
 }

@@ -53,11 +53,11 @@ public final class DataDirectories {
               + directory
               + " has no "
               + sought
-              + ", but files that are named like a swarm's: "
+              + ", but it contains files that are named like a swarm's: "
               + String.join(", ", found.subList(0, Math.min(found.size(), MAX_NAMED)))
               + (found.size() > MAX_NAMED ? ", ..." : "")
-              + ". If files were lost or renamed, restore them; to begin anew, move these away or"
-              + " name another directory");
+              + ". If files were lost or renamed, restore them; to create a new swarm, move these"
+              + " files away or choose another directory");
     }
   }
 

@@ -55,7 +55,7 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
     try {
       new Waiting(options.time()).join(CompletableFuture.allOf(resting), REST_LIMIT);
     } catch (UnavailableException undecided) {
-      LOG.debug("the swarm is closed with changes under way", undecided);
+      LOG.debug("the swarm is closing while changes are still being committed", undecided);
     }
   }
 

@@ -36,8 +36,9 @@ public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFac
               own == null,
               "runtime",
               factory.getClass().getSimpleName(),
-              "runtimes that use the swarm's data plane; the kernel's carries containers only, so"
-                  + " make it the node's one runtime with runtime(...), or add a DockerRuntime")
+              "runtimes that use the swarm's data plane; the kernel's data plane carries only"
+                  + " containers, so make this the node's only runtime with runtime(...), or add a"
+                  + " DockerRuntime instead")
           .orThrow();
     }
     return new NodeRuntimes(all);

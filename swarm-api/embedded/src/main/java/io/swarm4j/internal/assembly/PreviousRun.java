@@ -48,7 +48,10 @@ final class PreviousRun implements AutoCloseable {
       try {
         Files.createFile(marker);
       } catch (IOException failed) {
-        LOG.debug("after a crash, tasks will be listed as shut down", failed);
+        LOG.debug(
+            "the marker file could not be created, so after a crash tasks will be listed as shut"
+                + " down instead of failed",
+            failed);
       }
     }
   }

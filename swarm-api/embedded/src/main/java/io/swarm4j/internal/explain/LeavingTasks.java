@@ -144,9 +144,10 @@ public final class LeavingTasks {
     int most = MovePolicy.orDefault(service.spec().labels()).maxMissing().of(wanted);
     return most == 0
         ? service.name()
-            + " may miss none of its tasks (would help: label swarm4j.moves.max-missing=1)"
+            + " does not allow any task to be missing (would help: label"
+            + " swarm4j.moves.max-missing=1)"
         : service.name()
-            + " misses as many tasks as it may, "
+            + " has reached its limit of missing tasks, "
             + most
             + " of "
             + wanted
@@ -161,7 +162,7 @@ public final class LeavingTasks {
     if (failed != null) {
       return "its successor failed: "
           + Disclosure.summary(failed.status()).err()
-          + "; another one follows";
+          + "; the swarm will try again";
     }
     MovePolicy policy = MovePolicy.orDefault(service.spec().labels());
     if (policy.maxMissing().count() == 0

@@ -160,7 +160,7 @@ public final class Obstacles {
           + most.hostname()
           + ")";
     }
-    return "the resources free that it reserves";
+    return "enough free resources for the task's reservations";
   }
 
   private Node most(List<Node> nodes, ToLongFunction<Resources> kind) {

@@ -91,7 +91,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     if (task.state().isTerminal()) {
       return ended(task);
     } else if (node != null && node.status().state() != NodeState.READY) {
-      return "the swarm waits to hear from " + node.hostname();
+      return "the swarm is waiting for a report from " + node.hostname();
     } else if (!task.isDesiredAlive() || task.status().isStopping()) {
       return node == null ? "the swarm is removing it" : node.hostname() + " is stopping it";
     } else if (task.status().isServing()) {

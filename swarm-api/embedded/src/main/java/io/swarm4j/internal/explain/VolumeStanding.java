@@ -48,7 +48,7 @@ public final class VolumeStanding {
                 .map(view::nameOf));
     List<String> problems = new ArrayList<>();
     if (!waiting.isEmpty()) {
-      problems.add("it is awaited by " + waiting + " (" + REMEDY + ")");
+      problems.add("tasks are waiting for this volume: " + waiting + " (" + REMEDY + ")");
     }
     volume.claims().stream()
         .filter(claim -> claim.movedBy() != null)

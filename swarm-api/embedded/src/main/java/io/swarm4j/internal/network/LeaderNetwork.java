@@ -162,8 +162,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     if (ingress != null && !isLoopback(ingress) && possible && !warned) {
       warned = true;
       LOG.warn(
-          "nothing carries this node's networks: those of its swarm need the kernel's data plane;"
-              + " start the node with it (--runtime docker --data-plane kernel)");
+          "this node cannot carry the traffic of the swarm's networks, because they need the"
+              + " kernel's data plane; start the node with --runtime docker --data-plane kernel");
     }
     if (ingress == null || !isLoopback(ingress)) {
       loop.schedule(RETRY, this::proceed); // A new swarm has not created its ingress network yet.
@@ -176,7 +176,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     } catch (SwarmException taken) {
       if (!elsewhere) {
         elsewhere = true;
-        LOG.info("another process carries the network until it ends: {}", taken.getMessage());
+        LOG.info(
+            "another process on this machine runs the data plane; this manager takes over when that"
+                + " process exits: {}",
+            taken.getMessage());
       }
       loop.schedule(RETRY, this::proceed);
     }
@@ -269,8 +272,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
                     "",
                     InetSocketAddress.createUnresolved("127.0.0.1", place.port()),
                     "nodes that are processes of one machine need loopback addresses of their own,"
-                        + " which Linux has after 'ip address add 127.0.0.1/8 dev lo'; found a new"
-                        + " swarm then, or start its nodes in one JVM",
+                        + " which Linux has after 'ip address add 127.0.0.1/8 dev lo'; run that"
+                        + " command and create a new swarm, or start all nodes in one JVM",
                     Objects.requireNonNull(view.service(place.service())).scope()))
         .toList();
   }

@@ -76,7 +76,7 @@ final class ControllerFeedback {
   String problem() {
     return "the controller keeps causing its own calls, and is slowed down: "
         + MAX_CALLS
-        + " or more in a row have written something new. Make it write the same for the same"
-        + " record, or pace it with callAgainAfter";
+        + " or more consecutive calls have written changes. Make the controller write the same"
+        + " values for an unchanged record, or pace it with callAgainAfter";
   }
 }

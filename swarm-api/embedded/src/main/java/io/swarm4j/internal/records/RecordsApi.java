@@ -47,7 +47,8 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
    */
   static <T> RecordsApi<T> of(Host user, Records<T> records) {
     if (!(records instanceof RecordsApi<T> own)) {
-      throw new IllegalArgumentException("not from Swarm.records: " + records);
+      throw new IllegalArgumentException(
+          "the Records instance must be obtained from Swarm.records, but was: " + records);
     }
     if (!Objects.equals(own.host.scopeId(), user.scopeId())) {
       user.requireOperator("the records of another scope");

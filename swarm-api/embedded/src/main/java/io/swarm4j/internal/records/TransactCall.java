@@ -297,11 +297,11 @@ public final class TransactCall {
 
   private UnavailableException contended() {
     return new UnavailableException(
-        "what transaction "
+        "the data that transaction "
             + requestId
-            + " reads was changed before each of its commits for "
+            + " reads was modified before every commit attempt, for a total of "
             + RequestContext.TIMEOUT.toSeconds()
-            + " s; nothing was changed. Read less, or try again");
+            + " s; nothing was changed. Read fewer objects, or try again");
   }
 
   private void offLoop(Runnable next) {

@@ -331,7 +331,10 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   private static void adopt(Transaction tx, Premise.Key key, Premise.Key owner) {
     if (!(owner.find(tx) instanceof StoredRecord record)) {
       throw new NotFoundException(
-          owner.kind() + " " + owner.name() + " does not exist; put it before what it owns");
+          owner.kind()
+              + " "
+              + owner.name()
+              + " does not exist; put the owner record before the objects that it owns");
     }
     StoreObject object = key.find(tx);
     if (object != null) { // A later write may have removed the object.

@@ -230,7 +230,7 @@ public final class DeclaredServices implements Reconciler {
       throw new ConflictException(
           "service "
               + present.name()
-              + " exists and is no worker; remove it, or rename the worker");
+              + " exists and is not a worker; remove the service, or rename the worker");
     }
     ServiceSpec spec = candidates.choose(present == null ? null : present.spec());
     boolean replaces = present != null && !image(present.spec()).equals(image(spec));
