@@ -83,9 +83,11 @@ class KnownCommandsTest {
             tuple("ServiceSpec.task.container.probes.readiness.probe.name", "queue"),
             tuple("ServiceSpec.task.container.probes.liveness.probe.command", "no-such-probe"));
     assertThat(refused)
-        .hasMessageContaining("make it before the service")
-        .hasMessageContaining("a command of the node; install it, or give its path (PATH is /usr/")
-        .hasMessageContaining("a check that the node's runtime has (it has [db])");
+        .hasMessageContaining("create the file before you create the service")
+        .hasMessageContaining(
+            "a command that is installed on the node; install it, or give its path (PATH is /usr/")
+        .hasMessageContaining(
+            "a health callback that is registered with the node's runtime, which has [db]");
     assertThat(swarm.view().revision()).isEqualTo(before);
   }
 

@@ -98,7 +98,11 @@ final class AttachmentReader {
     if (v4 != null && v6 != null) {
       fields
           .at("ipv6_address")
-          .drop(Code.CONTRADICTION, v6.toString(), "only one address can be fixed; remove one");
+          .drop(
+              Code.CONTRADICTION,
+              v6.toString(),
+              "a service can have only one fixed address on a network; remove ipv4_address or"
+                  + " ipv6_address");
     }
     boolean single = mode instanceof ServiceMode.Replicated some && some.replicas() <= 1;
     if ((v4 != null || v6 != null) && !single) {

@@ -115,9 +115,11 @@ final class ComposeFields {
                   Code.INVALID,
                   section.under(key),
                   key,
-                  "holds no release here" + advice));
+                  "the key is misspelled or misplaced, so releases are not held" + advice));
     } else {
-      section.reading().warn(entry.mark(), section.under(key), "has no effect here" + advice);
+      section
+          .reading()
+          .warn(entry.mark(), section.under(key), "the key has no effect here" + advice);
     }
   }
 
@@ -153,11 +155,12 @@ final class ComposeFields {
    */
   @Nullable Value get(String key) {
     if (!vocabulary.knows(key) && !vocabulary.translates(key)) {
-      throw new IllegalStateException("not in the vocabulary: " + key);
+      throw new IllegalStateException(
+          "the vocabulary of this section does not declare the key " + key);
     }
     Value value = values.get(key);
     if (value != null && value.isNull()) {
-      value.fault(Code.MISSING, "", "has no value; write one or remove the key");
+      value.fault(Code.MISSING, "", "the key has no value; write one or remove the key");
       return null;
     }
     return value;

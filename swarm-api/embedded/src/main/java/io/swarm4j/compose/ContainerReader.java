@@ -149,7 +149,9 @@ final class ContainerReader {
         item.drop(
             Code.INVALID,
             text,
-            "'" + Value.shorten(text) + "' is not a host; write name=address or name:address");
+            "'"
+                + Value.shorten(text)
+                + "' is not a host entry; write name=address or name:address");
       } else {
         host(hosts, text.substring(0, end), text.substring(end + 1), item);
       }
@@ -189,7 +191,7 @@ final class ContainerReader {
               server,
               "'"
                   + Value.shorten(server)
-                  + "' is refused; write an IPv4 or IPv6 address such as 10.0.1.2 or fd00::2");
+                  + "' is invalid; write an IPv4 or IPv6 address such as 10.0.1.2 or fd00::2");
         }
       }
     }

@@ -202,7 +202,10 @@ final class DeployReader {
       return value.oneOfIfAny(CONDITIONS);
     }
     value.warn(
-        "'" + text + "' is a word of restart; write " + (text.equals("no") ? "none" : "any"));
+        "'"
+            + text
+            + "' is a value of the key restart, not a condition of restart_policy; write "
+            + (text.equals("no") ? "none" : "any"));
     return meant;
   }
 
@@ -219,7 +222,10 @@ final class DeployReader {
     if (action != FailureAction.ROLLBACK) {
       return action;
     }
-    value.drop(Code.INVALID, "rollback", "'rollback' is not known; write one of continue, pause");
+    value.drop(
+        Code.INVALID,
+        "rollback",
+        "a failed rollback cannot be rolled back; write one of continue, pause");
     return FailureAction.PAUSE;
   }
 
@@ -253,7 +259,7 @@ final class DeployReader {
 
   private static double ratio(String text) {
     if (!text.matches(RATIO)) {
-      throw new IllegalArgumentException("is not a share; write a number from 0 to 1 such as 0.25");
+      throw new IllegalArgumentException("is not a ratio; write a number from 0 to 1 such as 0.25");
     }
     return Double.parseDouble(text);
   }

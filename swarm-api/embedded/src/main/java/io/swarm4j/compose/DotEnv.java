@@ -91,7 +91,7 @@ final class DotEnv {
     name = TextFile.requireValid(TextFile.strip(name), line);
     if (name.isEmpty() || name.chars().anyMatch(TextFile::isBlank)) {
       throw new IllegalArgumentException(
-          "line " + line + " is not NAME=value: the name is empty or has blanks");
+          "line " + line + " is not NAME=value: the name is empty or contains spaces");
     }
     String value = separator < 0 ? environment.get(name) : value(line);
     if (value != null) {
@@ -131,15 +131,15 @@ final class DotEnv {
     if (afterBlank && (value.equals("#") || value.startsWith("# "))) {
       warnings.accept(
           line,
-          "the value is empty, but docker compose takes the comment for it; write \"\" before the"
-              + " comment");
+          "the value is read as empty, but docker compose would use the comment as the value; write"
+              + " \"\" before the comment");
       return "";
     }
     if (value.startsWith("#")) {
       warnings.accept(
           line,
-          "the value begins with #, which version 0.2.0 took for a comment; put the value in quotes,"
-              + " or write \"\" before the comment");
+          "the value begins with # and is kept, but Swarm4J 0.2.0 read it as a comment; put the"
+              + " value in quotes, or write \"\" before the comment");
     }
     int comment = value.indexOf(" #");
     String written = TextFile.strip(comment < 0 ? value : value.substring(0, comment));
@@ -160,15 +160,17 @@ final class DotEnv {
       warnings.accept(
           line,
           (end == first
-                  ? "the value ends with a backslash, but docker compose takes \\' for a quote within it"
-                  : "\\' is a quote within the value, but version 0.2.0 took it for its end")
+                  ? "the value ends with a backslash, but docker compose reads \\' as a quote"
+                      + " inside the value"
+                  : "\\' is read as a quote inside the value, but Swarm4J 0.2.0 read it as the end"
+                      + " of the value")
               + "; use double quotes, and write \\\\ for each backslash");
     }
     if (end >= text.length()) {
       throw new IllegalArgumentException(
           "line "
               + line
-              + " begins with a quote that is not closed: "
+              + " has a value that begins with a quote that is not closed: "
               + quote
               + " (a quote after a backslash belongs to the value)");
     }
@@ -222,8 +224,8 @@ final class DotEnv {
     if (hasNewEscape) {
       warnings.accept(
           line,
-          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which version 0.2.0 kept as"
-              + " they are; if a backslash is meant, as in a path, write \\\\");
+          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which Swarm4J 0.2.0 kept"
+              + " as literal text; if a backslash is meant, as in a path, write \\\\");
     }
     return value.toString();
   }
@@ -241,7 +243,7 @@ final class DotEnv {
                   line,
                   "variable "
                       + unset
-                      + " is not set; if the dollar sign begins no variable, put the value in"
+                      + " is not set; if you mean a literal dollar sign, put the value in"
                       + " single quotes"));
     } catch (IllegalArgumentException malformed) {
       throw at(line, malformed);

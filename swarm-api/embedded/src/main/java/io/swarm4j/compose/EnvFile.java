@@ -32,7 +32,7 @@ final class EnvFile {
       String name = equals < 0 ? content.stripTrailing() : content.substring(0, equals);
       if (name.isEmpty() || name.chars().anyMatch(Character::isWhitespace)) {
         throw new IllegalArgumentException(
-            "line " + number + " is not NAME=value: the name is empty or has blanks");
+            "line " + number + " is not NAME=value: the name is empty or contains spaces");
       }
       String value = equals < 0 ? environment.get(name) : content.substring(equals + 1);
       if (value != null) {

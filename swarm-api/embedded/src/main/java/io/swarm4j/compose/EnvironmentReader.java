@@ -122,7 +122,7 @@ final class EnvironmentReader {
    */
   private static void put(Variables variables, Value.Pair pair) {
     if (pair.name().isEmpty()) {
-      pair.at().drop(Code.INVALID, "", "a variable without a name; write NAME=value");
+      pair.at().drop(Code.INVALID, "", "the variable has no name; write NAME=value");
       return;
     }
     if (pair.name().chars().anyMatch(Character::isWhitespace)) {
@@ -130,7 +130,8 @@ final class EnvironmentReader {
           .warn(
               "'"
                   + Value.shorten(pair.name())
-                  + "' is the name of a variable here, blanks included; write NAME=value");
+                  + "' is used as the name of the variable, including the spaces; write"
+                  + " NAME=value");
     }
     String outside = pair.at().reading().variables(pair.at().mark()).get(pair.name());
     String value = pair.text() == null ? outside : pair.text();
@@ -139,8 +140,8 @@ final class EnvironmentReader {
           .warn(
               "variable "
                   + Value.shorten(pair.name())
-                  + " is empty here, though the environment has a value; write the name alone to"
-                  + " take that");
+                  + " is empty here, though the environment has a value; to use that value, write"
+                  + " only the name");
     }
     if (value == null) {
       variables.hide(pair.name());

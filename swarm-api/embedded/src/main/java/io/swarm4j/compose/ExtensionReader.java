@@ -161,7 +161,12 @@ final class ExtensionReader {
   }
 
   private static void contradiction(ComposeFields fields, String key, String policy) {
-    fields.at(key).fault(Code.CONTRADICTION, "", "means nothing with policy " + policy);
+    fields
+        .at(key)
+        .fault(
+            Code.CONTRADICTION,
+            "",
+            key + " cannot be used with policy " + policy + "; remove the key");
   }
 
   static @Nullable JobPolicy job(Value section) {
@@ -201,7 +206,12 @@ final class ExtensionReader {
     if (cron == null) {
       for (String key : new String[] {"time_zone", "missed_runs", "concurrency"}) {
         if (fields.has(key) && !fields.has("schedule")) {
-          fields.at(key).fault(Code.CONTRADICTION, "", "means nothing without a schedule");
+          fields
+              .at(key)
+              .fault(
+                  Code.CONTRADICTION,
+                  "",
+                  key + " requires a schedule; add schedule, or remove the key");
         }
       }
       return null;

@@ -44,7 +44,9 @@ final class Files {
       if (path.equals("~") || path.startsWith("~/")) {
         String home = variables.get("HOME");
         if (home == null) {
-          throw new IllegalArgumentException("begins with ~ but the variable HOME is not set");
+          throw new IllegalArgumentException(
+              "begins with ~ but the variable HOME is not set; set HOME, or write an absolute"
+                  + " path");
         }
         return Path.of(home + path.substring(1)).normalize();
       }

@@ -123,7 +123,8 @@ final class GrantReader {
             value.warn(
                 String.format(
                     Locale.ROOT,
-                    "%s is decimal, that is %04o in octal; write 0%s if you mean the permissions",
+                    "%s is read as a decimal number, which is %04o in octal; write 0%s if you mean"
+                        + " octal permissions",
                     text,
                     mode,
                     text));

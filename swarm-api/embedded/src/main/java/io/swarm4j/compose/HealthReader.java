@@ -121,7 +121,8 @@ final class HealthReader {
         if (rest.size() == 1) {
           yield shell(test, rest.get(0));
         }
-        test.drop(Code.INVALID, "", "CMD-SHELL takes one command line; write it as one text");
+        test.drop(
+            Code.INVALID, "", "CMD-SHELL takes one command line; write it as a single string");
         yield shell(test, String.join(" ", rest));
       }
       default -> {

@@ -241,7 +241,9 @@ final class MountReader {
     for (Value foreign :
         fields.others("type", "source", "target", "read_only", "consistency", own)) {
       foreign.fault(
-          Code.CONTRADICTION, "", "does not belong to a mount of type " + own + "; remove it");
+          Code.CONTRADICTION,
+          "",
+          "the key does not belong to a mount of type " + own + "; remove it");
     }
     builder.type(type).target(target);
     if (source == null) {
@@ -288,7 +290,7 @@ final class MountReader {
           text,
           "'"
               + Value.shorten(String.join(",", unknown))
-              + "' is not known of a tmpfs; write size=64m, mode=1777, ro or rw");
+              + "' is not known as a tmpfs option; write size=64m, mode=1777, ro or rw");
     }
     return builder;
   }

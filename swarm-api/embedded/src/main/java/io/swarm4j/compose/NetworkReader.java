@@ -71,7 +71,11 @@ final class NetworkReader {
     List<Placed<NetworkSpec.IpPool>> pools = new ArrayList<>();
     List<Value> items = ipam.list("config");
     if (items.size() > MAX_SUBNETS) {
-      ipam.at("config").fault(Code.INVALID, "", "has more than " + MAX_SUBNETS + " subnets");
+      ipam.at("config")
+          .fault(
+              Code.INVALID,
+              "",
+              "the network has more than " + MAX_SUBNETS + " subnets; remove some of them");
       return pools;
     }
     for (Value item : items) {

@@ -34,7 +34,7 @@ final class OldRestart {
     }
     String text = written.toLowerCase(Locale.ROOT);
     if (overruled) {
-      value.warn(REMEDY + ", which is there and counts; remove restart");
+      value.warn(REMEDY + ", which is already set and takes precedence; remove restart");
       return null;
     }
     Matcher onFailure = ON_FAILURE.matcher(text);
@@ -42,7 +42,7 @@ final class OldRestart {
       int attempts = onFailure.group(1) == null ? 0 : Integer.parseInt(onFailure.group(1));
       value.warn(
           REMEDY
-              + "; it is read as {condition: on-failure"
+              + "; the value is read as {condition: on-failure"
               + (attempts == 0 ? "" : ", max_attempts: " + attempts)
               + "}");
       return RestartPolicy.builder()
@@ -51,12 +51,12 @@ final class OldRestart {
           .build();
     }
     if (text.equals("always") || text.equals("unless-stopped")) {
-      value.warn(REMEDY + "; it is read as {condition: any}");
+      value.warn(REMEDY + "; the value is read as {condition: any}");
       return isJob(mode) ? null : RestartPolicy.builder().condition(RestartCondition.ANY).build();
     }
     value.warn(
         text.equals("no") || text.isEmpty()
-            ? REMEDY + "; tasks are restarted unless that says {condition: none}"
+            ? REMEDY + "; tasks are restarted unless restart_policy has {condition: none}"
             : REMEDY + "; '" + Value.shorten(written) + "' is not known and has no effect");
     return null;
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the definitions in the top-level {@code secrets} and {@code configs} sections. */
 final class PayloadReader {
-  private static final String NO_DRIVER = "drivers are not supported; give the content by ";
+  private static final String NO_DRIVER = "drivers are not supported; provide the content with ";
   static final Vocabulary SECRET =
       Vocabulary.of("file", "environment", "external", "name", "labels", "template_driver")
           .refuse("driver", NO_DRIVER + "'file', 'environment' or 'external'")
@@ -63,7 +63,9 @@ final class PayloadReader {
           .fault(
               given.isEmpty() ? Code.MISSING : Code.CONTRADICTION,
               "",
-              (given.isEmpty() ? "has no content" : "has several contents: " + given)
+              (given.isEmpty()
+                      ? "the definition has no content"
+                      : "the definition has several sources of content: " + given)
                   + "; write one of "
                   + String.join(", ", sources)
                   + " or 'external: true'");

@@ -22,7 +22,7 @@ record Placed<T>(T spec, Value at) {
    */
   static <T> void add(Map<T, Value> placed, @Nullable T spec, Value at) {
     if (spec != null && placed.putIfAbsent(spec, at) != null) {
-      at.drop(Code.DUPLICATE, "", "the same stands above; remove one");
+      at.drop(Code.DUPLICATE, "", "the entry duplicates an earlier entry; remove one of them");
     }
   }
 

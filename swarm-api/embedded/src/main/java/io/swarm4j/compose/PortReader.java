@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class PortReader {
   static final Vocabulary LONG =
       Vocabulary.of("target", "published", "protocol", "mode", "name", "host_ip")
-          .refuse("app_protocol", "ports are balanced per connection; remove the key");
+          .refuse(
+              "app_protocol",
+              "app_protocol is not supported, because ports are balanced per connection; remove the"
+                  + " key");
   private static final Map<String, Protocol> PROTOCOLS =
       Map.of("tcp", Protocol.TCP, "udp", Protocol.UDP, "sctp", Protocol.SCTP);
   private static final Map<String, PublishMode> MODES =

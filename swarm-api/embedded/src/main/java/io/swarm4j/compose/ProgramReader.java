@@ -42,13 +42,18 @@ final class ProgramReader {
       String image = keys.containsKey("image") ? keys.get("image").text() : null;
       Program program = program(section);
       if (image == null) {
-        section.fault(Code.MISSING, "", "stands for the service's image; write image, too");
+        section.fault(
+            Code.MISSING,
+            "",
+            "x-program defines the program for the service's image, but the service has no image;"
+                + " add the key image");
       } else if (program != null
           && !programs.computeIfAbsent(image, any -> program).equals(program)) {
         section.fault(
             Code.DUPLICATE,
             image,
-            "another service has another program for its image; give each its own image");
+            "another service defines a different program for the same image; give each program its"
+                + " own image name");
       }
     }
     if (reading.faultCount() > 0) {
@@ -74,7 +79,7 @@ final class ProgramReader {
         });
     List<String> kinds = Stream.of("jar", "main", "command").filter(keys::containsKey).toList();
     if (kinds.size() != 1) {
-      section.fault(Code.INVALID, "", "write exactly one of jar, main and command");
+      section.fault(Code.INVALID, "", "x-program needs exactly one of jar, main and command");
       return null;
     }
     Program program = begin(kinds.get(0), Objects.requireNonNull(keys.get(kinds.get(0))));

@@ -128,7 +128,9 @@ final class ProjectImports {
       at.fault(
           Code.UNKNOWN_REFERENCE,
           wanted,
-          "service '" + Value.shorten(wanted) + "' is not defined there; name one that is");
+          "service '"
+              + Value.shorten(wanted)
+              + "' is not defined in the file that extends refers to; name a service of that file");
       return own;
     }
     Yaml merged = merge.merge(services(extended(file, wanted, base, depth + 1)), services(own));
@@ -142,7 +144,12 @@ final class ProjectImports {
   private void checkDepth(Value at, int depth) {
     reading.spend(at, Limits.PER_OBJECT);
     if (depth >= MAX_DEPTH) {
-      at.fault(Code.CONTRADICTION, "", "leads back to itself; remove one of the references");
+      at.fault(
+          Code.CONTRADICTION,
+          "",
+          "the references of extends or include form a cycle, or are nested deeper than "
+              + MAX_DEPTH
+              + " levels; remove one of the references");
       throw reading.exception(null, List.of());
     }
   }

@@ -113,7 +113,9 @@ final class ProjectTranslation {
     for (String profile : new TreeSet<>(profiles)) {
       if (!profile.matches("\\*?") && !known.contains(profile)) {
         reading.warn(
-            root.mark(), "", "no service has the profile '" + profile + "'; the file has " + known);
+            root.mark(),
+            "",
+            "no service has the profile '" + profile + "'; the file has the profiles " + known);
       }
     }
   }

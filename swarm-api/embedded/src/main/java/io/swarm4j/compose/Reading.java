@@ -151,7 +151,11 @@ final class Reading {
   void spend(Value at, long objects) {
     produced += objects;
     if (produced > Limits.PRODUCED) {
-      at.fault(Code.INVALID, "", "the file produces more than can be handled; write out less");
+      at.fault(
+          Code.INVALID,
+          "",
+          "the file expands to too much data; use fewer or smaller variables, port ranges and"
+              + " referenced files");
       throw exception();
     }
   }
@@ -170,7 +174,7 @@ final class Reading {
                   warn(
                       at.mark(),
                       at.path(),
-                      "variable " + unset + " is not set; the empty string stands for it"),
+                      "variable " + unset + " is not set; it is replaced by an empty string"),
               () -> loneDollar(at));
       if (!text.equals(raw)) {
         filledIn(at, raw);
@@ -241,7 +245,8 @@ final class Reading {
     warn(
         at.mark(),
         at.path(),
-        "a dollar sign that begins no variable stands for itself; write $$ to say so");
+        "a dollar sign that does not start a variable is kept as it is; write $$ for a literal"
+            + " dollar sign");
   }
 
   /**
@@ -299,9 +304,10 @@ final class Reading {
     String message =
         switch (fault.code()) {
           case MISSING -> "a value is missing" + at.written("") + "; write " + fault.accepted();
-          case DUPLICATE -> value + " stands twice; write " + fault.accepted();
-          case CONTRADICTION -> "does not fit the rest of the file; write " + fault.accepted();
-          default -> value + " is refused; write " + fault.accepted();
+          case DUPLICATE -> value + " occurs more than once; write " + fault.accepted();
+          case CONTRADICTION ->
+              "the setting contradicts another setting; expected " + fault.accepted();
+          default -> value + " is invalid; write " + fault.accepted();
         };
     at.fault(fault.code(), fault.value(), message);
   }

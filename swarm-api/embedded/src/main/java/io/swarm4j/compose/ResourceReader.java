@@ -16,7 +16,7 @@ final class ResourceReader {
   static final Vocabulary LIMITS = Vocabulary.of("cpus", "memory", "pids");
   static final Vocabulary RESERVATIONS =
       Vocabulary.of("cpus", "memory", "generic_resources")
-          .refuse("devices", "devices are counted by the swarm: use generic_resources");
+          .refuse("devices", "devices cannot be reserved with this key: use generic_resources");
   static final Vocabulary KEYS =
       Vocabulary.of("limits", "reservations")
           .section("limits", LIMITS)
@@ -37,7 +37,7 @@ final class ResourceReader {
 
   private static int swappiness(String text) {
     if (!text.matches("0*(100|\\d?\\d)(\\.0*)?")) {
-      throw new IllegalArgumentException("is refused; write 0 to 100");
+      throw new IllegalArgumentException("is invalid; write a whole number from 0 to 100");
     }
     return (int) Double.parseDouble(text);
   }
@@ -55,7 +55,8 @@ final class ResourceReader {
           "needs a memory limit: set deploy.resources.limits.memory");
     } else if (total > 0 && total < memory) {
       throw new IllegalArgumentException(
-          "is below the memory limit, which it includes: write at least that, or -1");
+          "is below the memory limit; memswap_limit counts memory and swap together, so write at"
+              + " least the memory limit, or -1 for unlimited swap");
     }
     return total < 0 ? total : total - memory;
   }
@@ -104,7 +105,7 @@ final class ResourceReader {
       }
       ComposeFields discrete = wrapper.child("discrete_resource_spec", DISCRETE);
       String kind = discrete.required("kind", "write a name such as gpu");
-      discrete.required("value", "write how many are set aside");
+      discrete.required("value", "write the number of units to reserve");
       Long value = discrete.map("value", Value::integer);
       GenericResource resource = kind == null || value == null ? null : one(item, kind, value);
       if (resource != null) {

@@ -8,7 +8,8 @@ final class ServiceKeys {
   static final String NO_EXTENDS =
       "extends is not supported: use an anchor (&name) and a merge key (<<)";
 
-  private static final String PER_ENGINE = " belongs to a single engine and is not supported: ";
+  private static final String PER_ENGINE =
+      " is a setting of a single Docker Engine and is not supported: ";
 
   private ServiceKeys() {}
 
@@ -104,7 +105,8 @@ final class ServiceKeys {
                 + " name; use networks and aliases")
         .refuse(
             "external_links",
-            "external_links are not used in swarm mode: attach both to an external network")
+            "external_links are not used in swarm mode: attach both services to an external"
+                + " network")
         .refuse(
             "network_mode",
             "network_mode is not used in swarm mode: use networks; for the node's own network"
@@ -116,8 +118,11 @@ final class ServiceKeys {
             "platform is not supported: use deploy.placement.constraints with node.platform.os"
                 + " and node.platform.arch")
         .refuse("pull_policy", "pull_policy is not supported: name the image with its digest")
-        .refuse("volume_driver", "volume_driver is not supported: set driver at the volume")
-        .refuse("volumes_from", "volumes_from is not supported: mount a named volume in both")
+        .refuse(
+            "volume_driver",
+            "volume_driver is not supported: set driver in the volume's top-level definition")
+        .refuse(
+            "volumes_from", "volumes_from is not supported: mount a named volume in both services")
         .refuse("gpus", "gpus is not supported: use deploy.resources.reservations");
   }
 

@@ -249,7 +249,10 @@ final class ServiceReader {
                 name,
                 "service '" + Value.shorten(name) + "' is not defined in this file" + meant);
           } else if (name.equals(shortName)) {
-            at.drop(Code.CONTRADICTION, name, "a service cannot wait for itself; remove it");
+            at.drop(
+                Code.CONTRADICTION,
+                name,
+                "a service cannot wait for itself; remove this dependency");
           } else {
             startOrder.add(shortName, name, service.at("depends_on"));
             String target = prefixed(at, name);

@@ -16,11 +16,11 @@ import java.util.Set;
 final class StackReader {
   private static final String NEWEST = "3.13";
   private static final String BUNDLE =
-      "distributed application bundles (DAB) were an experiment without a future; write a compose"
-          + " file, with its keys in small letters";
+      "the key is for distributed application bundles (DAB), which are not supported; write a"
+          + " compose file, whose keys are in lower case";
   static final Vocabulary KEYS =
       Vocabulary.of("version", "services", "networks", "volumes", "secrets", "configs")
-          .refuse("name", "give the name when you deploy the stack; remove the key")
+          .refuse("name", "a stack gets its name when you deploy it; remove the key")
           .refuse("include", "include is not supported; use one file for each stack")
           .unsupported("models")
           .refuse("Version", BUNDLE)
@@ -99,7 +99,9 @@ final class StackReader {
               boolean spoken = !key.equals(Definitions.DEFAULT_NETWORK);
               if (spoken && !definitions.used().contains(network)) {
                 reading.warn(
-                    network.mark(), "networks." + key, "no service uses it; it is not created");
+                    network.mark(),
+                    "networks." + key,
+                    "no service uses this network, so it is not created");
               }
             });
   }

@@ -107,7 +107,9 @@ final class StartOrder {
             .drop(
                 Code.CONTRADICTION,
                 "",
-                "services wait for each other: " + String.join(" -> ", cycle) + "; remove one");
+                "services wait for each other: "
+                    + String.join(" -> ", cycle)
+                    + "; remove one of these dependencies");
       }
     }
   }

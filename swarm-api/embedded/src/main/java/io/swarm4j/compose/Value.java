@@ -325,7 +325,10 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     for (Value item : list()) {
       String name = item.text();
       if (name != null && named.putIfAbsent(name, item) != null) {
-        item.fault(Code.DUPLICATE, name, kind + " '" + shorten(name) + "' stands twice");
+        item.fault(
+            Code.DUPLICATE,
+            name,
+            kind + " '" + shorten(name) + "' is listed twice; remove one of the entries");
       }
     }
     return named;
@@ -390,7 +393,11 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     fault(
         Code.INVALID,
         "",
-        node.kind() + " stands here; write " + what + (isNull() ? " or remove the key" : ""));
+        "expected "
+            + what
+            + ", but found "
+            + node.kind()
+            + (isNull() ? "; write a value or remove the key" : ""));
   }
 
   static String shorten(String text) {

@@ -40,7 +40,8 @@ final class Words {
         } else if (c == '\\' && quote != '\'') {
           i++;
           if (i == line.length()) {
-            throw new IllegalArgumentException("the backslash at the end keeps nothing");
+            throw new IllegalArgumentException(
+                "ends with a backslash that escapes nothing; remove the backslash, or write two");
           }
           word.append(line.charAt(i));
         } else {
@@ -49,7 +50,8 @@ final class Words {
       }
     }
     if (quote != 0) {
-      throw new IllegalArgumentException("the quote " + quote + " is not closed");
+      throw new IllegalArgumentException(
+          "has a quote that is not closed; add the closing " + quote);
     }
     if (word != null) {
       words.add(word.toString());

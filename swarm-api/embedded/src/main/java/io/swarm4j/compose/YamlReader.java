@@ -89,7 +89,9 @@ final class YamlReader {
       if (problem.equals(MISPLACED)) {
         problem += "; indent the line like its neighbours, or quote its value";
       } else if (malformed.getProblem().startsWith("expected <block end>")) {
-        problem = "this does not belong to the lines above; indent the line like its neighbours";
+        problem =
+            "this line does not fit the structure of the lines above; indent the line like its"
+                + " neighbours";
       }
       throw refuse(mark, Code.INVALID, "malformed YAML: " + problem);
     } catch (ReaderException malformed) {
@@ -116,7 +118,11 @@ final class YamlReader {
     while (next().getEventId() != Event.ID.StreamEnd) {
       Mark begin = last;
       if (!isEmpty(next())) {
-        throw refuse(begin, Code.INVALID, "a second document begins here; one file is one stack");
+        throw refuse(
+            begin,
+            Code.INVALID,
+            "a second document begins here, but a compose file can have only one; remove the"
+                + " document, or move it to another file");
       }
       next(); // Skip the end of an empty document, such as one that follows a trailing "---".
     }
@@ -142,7 +148,10 @@ final class YamlReader {
   private Yaml content(Event event, int depth) {
     Mark mark = last;
     if (depth > Limits.DEPTH) {
-      throw refuse(mark, Code.INVALID, "nested deeper than " + Limits.DEPTH + " levels");
+      throw refuse(
+          mark,
+          Code.INVALID,
+          "lists and mappings are nested deeper than " + Limits.DEPTH + " levels");
     }
     if (event instanceof AliasEvent alias) {
       return resolve(alias.getAlias(), mark);
@@ -174,8 +183,12 @@ final class YamlReader {
         mark,
         Code.UNKNOWN_REFERENCE,
         open.contains(alias)
-            ? "alias *" + alias + " stands inside what it names"
-            : "alias *" + alias + " names nothing; put &" + alias + " before it");
+            ? "alias *" + alias + " is used inside the value that it refers to; remove the alias"
+            : "alias *"
+                + alias
+                + " refers to an undefined anchor; define &"
+                + alias
+                + " earlier in the file");
   }
 
   private Yaml sequence(Mark mark, int depth) {
@@ -220,7 +233,7 @@ final class YamlReader {
                 key.text(),
                 "key '"
                     + key.text()
-                    + "' stands twice; the first is in line "
+                    + "' occurs twice; the first is in line "
                     + first.mark().line()));
       } else if (isMerge) {
         merge = entry;
@@ -256,7 +269,9 @@ final class YamlReader {
       throw refuse(
           mark,
           Code.INVALID,
-          "aliases make this larger than " + Limits.EXPANDED + " characters; write out less");
+          "the value has more than "
+              + Limits.EXPANDED
+              + " characters when its aliases are expanded; use fewer or smaller aliases");
     }
     return sum;
   }

@@ -80,7 +80,8 @@ class ContainerKeysTest {
     assertThat(list.args()).containsExactly("sh", "-c", "a  b");
     assertThat(list.command()).isEmpty();
     assertThat(webFaults("command: \"a 'b\""))
-        .containsExactly("c.yml:1:37: services.web.command: 'a 'b' the quote ' is not closed");
+        .containsExactly(
+            "c.yml:1:37: services.web.command: 'a 'b' has a quote that is not closed; add the closing '");
   }
 
   @Test
@@ -99,7 +100,7 @@ class ContainerKeysTest {
         .isEqualTo(new DnsConfig(List.of("8.8.8.8"), List.of("a", "b"), List.of("ndots:1")));
     assertThat(webFaults("dns: [dns.example]"))
         .containsExactly(
-            "c.yml:1:34: services.web.dns[0]: 'dns.example' is refused; write an IPv4 or IPv6"
+            "c.yml:1:34: services.web.dns[0]: 'dns.example' is invalid; write an IPv4 or IPv6"
                 + " address such as 10.0.1.2 or fd00::2");
   }
 
@@ -116,7 +117,7 @@ class ContainerKeysTest {
             new HostAddress("c", "1.1.1.1"));
     assertThat(webFaults("extra_hosts: [a, 'b:elsewhere']"))
         .containsExactly(
-            "c.yml:1:42: services.web.extra_hosts[0]: 'a' is not a host; write name=address or"
+            "c.yml:1:42: services.web.extra_hosts[0]: 'a' is not a host entry; write name=address or"
                 + " name:address",
             "c.yml:1:45: services.web.extra_hosts[1]: 'elsewhere' is not an address; write an IPv4 or"
                 + " IPv6 address, or host-gateway for the node");
@@ -147,7 +148,7 @@ class ContainerKeysTest {
     assertThat(container("sysctls: [a=1]").sysctls()).isEqualTo(Map.of("a", "1"));
     assertThat(webFaults("ulimits: {nofile: {soft: 30, hard: 20}, core: {soft: 1}}"))
         .containsExactly(
-            "c.yml:1:38: services.web.ulimits.nofile: '30' is refused; write at most the hard"
+            "c.yml:1:38: services.web.ulimits.nofile: '30' is invalid; write at most the hard"
                 + " limit 20",
             "c.yml:1:68: services.web.ulimits.core: 'hard' is missing; write the hard limit");
   }

@@ -130,12 +130,10 @@ class DeployReaderTest {
                 + " replicated or replicated-job; a global service has one task on each node");
     assertThat(webFaults("deploy: {mode: global, placement: {max_replicas_per_node: 1}}"))
         .containsExactly(
-            "c.yml:1:86: services.web.deploy.placement.max_replicas_per_node: does not fit the rest"
-                + " of the file; write 0 on a global service, which has one task per node anyway");
+            "c.yml:1:86: services.web.deploy.placement.max_replicas_per_node: the setting contradicts another setting; expected 0 on a global service, which has one task per node anyway");
     assertThat(webFaults("deploy: {mode: global-job, update_config: {delay: 1s}}"))
         .containsExactly(
-            "c.yml:1:55: services.web.deploy.update_config: does not fit the rest of the file;"
-                + " write no update policy: jobs may not have one");
+            "c.yml:1:55: services.web.deploy.update_config: the setting contradicts another setting; expected no update policy: jobs may not have one");
     assertThat(webFaults("deploy: {mode: replicated-job, replicas: 0}"))
         .isNotEmpty()
         .allSatisfy(fault -> assertThat(fault).contains("services.web.deploy.replicas: '0'"));
@@ -158,10 +156,8 @@ class DeployReaderTest {
                 + " write one of continue, pause, rollback",
             "c.yml:1:154: services.web.deploy.update_config.order: 'start-frist' is not known; did"
                 + " you mean 'start-first'?",
-            "c.yml:1:202: services.web.deploy.rollback_config.failure_action: 'rollback' is not"
-                + " known; write one of continue, pause",
-            "c.yml:1:231: services.web.deploy.rollback_config.max_failure_ratio: '1.5' is refused;"
-                + " write 0 to 1");
+            "c.yml:1:202: services.web.deploy.rollback_config.failure_action: a failed rollback cannot be rolled back; write one of continue, pause",
+            "c.yml:1:231: services.web.deploy.rollback_config.max_failure_ratio: '1.5' is invalid; write 0 to 1");
   }
 
   @Test
@@ -185,7 +181,9 @@ class DeployReaderTest {
     assertThat(Yml.webWarnings("mem_limit: 512m, memswap_limit: 1g, mem_swappiness: -1"))
         .hasSize(3)
         .anyMatch(warning -> warning.contains("dropped: '1g' needs a memory limit"))
-        .anyMatch(warning -> warning.contains("dropped: '-1' is refused; write 0 to 100"));
+        .anyMatch(
+            warning ->
+                warning.contains("dropped: '-1' is invalid; write a whole number from 0 to 100"));
   }
 
   @Test
@@ -199,17 +197,15 @@ class DeployReaderTest {
         .containsExactly(
             "c.yml:1:64: services.web.deploy.resources.limits.cpus: 'half' is not a number of CPUs;"
                 + " write one such as 0.5 or 2",
-            "c.yml:1:78: services.web.deploy.resources.limits.memory: '1024' is refused; write at"
+            "c.yml:1:78: services.web.deploy.resources.limits.memory: '1024' is invalid; write at"
                 + " least 4MiB (4194304)",
-            "c.yml:1:98: services.web.deploy.resources.reservations.devices: devices are counted by"
-                + " the swarm: use generic_resources",
+            "c.yml:1:98: services.web.deploy.resources.reservations.devices: devices cannot be reserved with this key: use generic_resources",
             "c.yml:1:132: services.web.deploy.resources.reservations.generic_resources[0]"
-                + ".discrete_resource_spec: 'value' is missing; write how many are set aside",
+                + ".discrete_resource_spec: 'value' is missing; write the number of units to reserve",
             "c.yml:1:170: services.web.deploy.resources.reservations.generic_resources[1]:"
                 + " 'discrete_resource_spec' is missing; write {kind: gpu, value: 2} under it",
-            "c.yml:1:203: services.web.deploy.placement.constraints[0]: 'node.role = x' is refused;"
-                + " write one operator from ==, !=, as in node.role==manager",
-            "c.yml:1:220: services.web.deploy.placement.constraints[1]: 'q!' is refused; write one"
+            "c.yml:1:203: services.web.deploy.placement.constraints[0]: 'node.role = x' is invalid; write one operator from ==, !=, as in node.role==manager",
+            "c.yml:1:220: services.web.deploy.placement.constraints[1]: 'q!' is invalid; write one"
                 + " operator from ==, !=, as in node.role==manager",
             "c.yml:1:250: services.web.deploy.placement.preferences[0].spread: 'zone' has no"
                 + " effect, since tasks are spread over nodes anyway; write node.labels.<key> or"

@@ -74,14 +74,14 @@ class DotEnvTest {
         .satisfiesExactly(
             first -> assertThat(first).startsWith("1: the value ends with a backslash"),
             second -> assertThat(second).startsWith("3: the value ends with a backslash"),
-            third -> assertThat(third).startsWith("2: \\' is a quote within the value"));
+            third -> assertThat(third).startsWith("2: \\' is read as a quote inside the value"));
   }
 
   @Test
   void aCommentInPlaceOfAValueLeavesItEmptyWithAWarning() {
     assertThat(read("A= # fill in\nB = '#ff0000'\n", Map.of()))
         .isEqualTo(Map.of("A", "", "B", "#ff0000"));
-    assertThat(warnings).singleElement().asString().startsWith("1: the value is empty");
+    assertThat(warnings).singleElement().asString().startsWith("1: the value is read as empty");
   }
 
   @Test
@@ -148,7 +148,7 @@ class DotEnvTest {
       value = {
         "A B=1 ~ line 2 is not NAME=value",
         "=1 ~ line 2 is not NAME=value",
-        "A=\"b ~ line 2 begins with a quote that is not closed",
+        "A=\"b ~ line 2 has a value that begins with a quote that is not closed",
         "A=\"b\" c ~ line 2 continues after the closing quote",
         "A=${ ~ line 2: malformed variable"
       })

@@ -77,7 +77,7 @@ class EnvironmentTest {
             "c.yml:1:39: services.web.env_file[0]: 'none.env' does not exist: "
                 + folder.resolve("none.env")
                 + "\nc.yml:1:49: services.web.env_file[1]: 'bad.env' line 2 is not NAME=value: the"
-                + " name is empty or has blanks");
+                + " name is empty or contains spaces");
   }
 
   @Test

@@ -65,7 +65,8 @@ class ExtensionReaderTest {
         .isEqualTo(new DisconnectPolicy.Fence(Duration.ofSeconds(30)));
     assertThat(disconnectFaults("policy: keep, after: 5m, on_return: original"))
         .containsExactly(
-            "after: means nothing with policy keep", "on_return: means nothing with policy keep");
+            "after: after cannot be used with policy keep; remove the key",
+            "on_return: on_return cannot be used with policy keep; remove the key");
     assertThat(disconnectFaults("after: 5m"))
         .containsExactly(
             "x-on-disconnect: 'policy' is missing; write one of fence, keep, replace, stop");
@@ -99,7 +100,8 @@ class ExtensionReaderTest {
     assertThat(Yml.webFaults("deploy: {mode: replicated-job, x-job: {missed_runs: skip}}"))
         .singleElement()
         .asString()
-        .endsWith("x-job.missed_runs: means nothing without a schedule");
+        .endsWith(
+            "x-job.missed_runs: missed_runs requires a schedule; add schedule, or remove the key");
   }
 
   @Test

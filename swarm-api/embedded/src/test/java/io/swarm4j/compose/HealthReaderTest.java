@@ -75,19 +75,19 @@ class HealthReaderTest {
     assertThat(webFaults("healthcheck: {test: [CMD], interval: 1us, retries: -1, tiemout: 5s}"))
         .containsExactly(
             "c.yml:1:42: services.web.healthcheck.test: a value is missing; write a command",
-            "c.yml:1:65: services.web.healthcheck.interval: 'PT0.000001S' is refused; write 0"
+            "c.yml:1:65: services.web.healthcheck.interval: 'PT0.000001S' is invalid; write 0"
                 + " (default) or at least 1ms",
             "c.yml:1:79: services.web.healthcheck.retries: '-1' is not a whole number from 0 to"
                 + " 2147483647",
             "c.yml:1:83: services.web.healthcheck.tiemout: unknown key; did you mean timeout?");
     assertThat(webFaults("healthcheck: {test: x, interval: 1us}"))
         .containsExactly(
-            "c.yml:1:61: services.web.healthcheck.interval: 'PT0.000001S' is refused; write 0"
+            "c.yml:1:61: services.web.healthcheck.interval: 'PT0.000001S' is invalid; write 0"
                 + " (default) or at least 1ms");
     assertThat(webFaults("healthcheck: {test: [CMD-SHELL, a, b]}"))
         .containsExactly(
             "c.yml:1:42: services.web.healthcheck.test: CMD-SHELL takes one command line; write it"
-                + " as one text");
+                + " as a single string");
   }
 
   private static Probe probe(String test) {

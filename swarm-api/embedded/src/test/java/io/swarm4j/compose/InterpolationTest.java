@@ -81,8 +81,7 @@ class InterpolationTest {
         .singleElement()
         .asString()
         .isEqualTo(
-            "c.yml:1:34: services.web.user: a dollar sign that begins no variable stands for"
-                + " itself; write $$ to say so");
+            "c.yml:1:34: services.web.user: a dollar sign that does not start a variable is kept as it is; write $$ for a literal dollar sign");
     assertThat(Yml.webFaults(keys)).singleElement().asString().contains("malformed variable");
   }
 
@@ -118,10 +117,8 @@ class InterpolationTest {
     assertThat(stack.warnings())
         .extracting(Warning::toString)
         .containsExactly(
-            "c.yml:3:12: services.web.image: variable TAG is not set; the empty string stands for"
-                + " it",
-            "c.yml:4:11: services.web.user: variable TAG is not set; the empty string stands for"
-                + " it");
+            "c.yml:3:12: services.web.image: variable TAG is not set; it is replaced by an empty string",
+            "c.yml:4:11: services.web.user: variable TAG is not set; it is replaced by an empty string");
   }
 
   @Test

@@ -69,7 +69,7 @@ class MisplacedKeysTest {
     assertThat(Yml.webFaults("deploy: {x-hold: {approval: true}}"))
         .singleElement()
         .asString()
-        .contains("holds no release here");
+        .contains("so releases are not held");
     assertThat(Yml.webFaults("x-hold: legal, x-job: nightly")).isEmpty();
   }
 

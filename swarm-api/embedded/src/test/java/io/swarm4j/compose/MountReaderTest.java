@@ -43,8 +43,7 @@ class MountReaderTest {
         .containsExactly("/srv/app/x", "/srv/y", "/home/me/z");
     assertThat(webFaults("volumes: ['~/z:/c']"))
         .containsExactly(
-            "c.yml:1:38: services.web.volumes[0]: '~/z' begins with ~ but the variable HOME is not"
-                + " set");
+            "c.yml:1:38: services.web.volumes[0]: '~/z' begins with ~ but the variable HOME is not set; set HOME, or write an absolute path");
   }
 
   @Test
@@ -108,7 +107,7 @@ class MountReaderTest {
         .containsExactly(
             "c.yml:1:38: services.web.volumes[0]: volume 'data' is not defined at top level; add"
                 + " 'volumes: {data: }', or begin a host path with / or ./",
-            "c.yml:1:53: services.web.volumes[2]: '/b' stands twice; write each value once",
+            "c.yml:1:53: services.web.volumes[2]: '/b' occurs more than once; write each value once",
             "c.yml:1:62: services.web.volumes[3]: target 'rel' is not an absolute path; begin it with"
                 + " /",
             "c.yml:1:72: services.web.volumes[4]: mount option 'what' is not known; write ro, rw,"
@@ -118,7 +117,7 @@ class MountReaderTest {
             "c.yml:1:93: services.web.volumes[6]: 'type' is missing; write bind, volume or tmpfs",
             "c.yml:1:107: services.web.volumes[7]: a value is missing; write the host path of the"
                 + " bind mount",
-            "c.yml:1:159: services.web.volumes[8].bind: does not belong to a mount of type tmpfs;"
+            "c.yml:1:159: services.web.volumes[8].bind: the key does not belong to a mount of type tmpfs;"
                 + " remove it");
   }
 

@@ -56,7 +56,8 @@ class NetworksTest {
             new NetworkAttachmentSpec("host", List.of(), null));
     assertThat(stack.warnings())
         .extracting(Warning::toString)
-        .containsExactly("c.yml:7:3: networks.spare: no service uses it; it is not created");
+        .containsExactly(
+            "c.yml:7:3: networks.spare: no service uses this network, so it is not created");
   }
 
   @Test
@@ -141,7 +142,7 @@ class NetworksTest {
                   x: {external: true, driver: overlay}
                 """))
         .containsExactly(
-            "c.yml:2:33: services.web.networks[1]: network 'n' stands twice",
+            "c.yml:2:33: services.web.networks[1]: network 'n' is listed twice; remove one of the entries",
             "c.yml:2:36: services.web.networks[2]: network 'm' is not defined at top level; add"
                 + " 'networks: {m: }'",
             "c.yml:3:46: services.b.networks.n.ipv4_address: a fixed address is for a service with"
@@ -149,9 +150,9 @@ class NetworksTest {
             "c.yml:3:56: services.b.networks.n.priority: networks have no order in a swarm; remove"
                 + " the key",
             "c.yml:7:15: networks.n.ipam.driver: 'dhcp' is not known; write one of default",
-            "c.yml:10:20: networks.n.ipam.config[0].gateway: '10.2.0.1' is refused; write an"
+            "c.yml:10:20: networks.n.ipam.config[0].gateway: '10.2.0.1' is invalid; write an"
                 + " address inside subnet 10.1.0.0/24",
-            "c.yml:11:19: networks.n.ipam.config[1].subnet: '10.1.0.0' is refused; write"
+            "c.yml:11:19: networks.n.ipam.config[1].subnet: '10.1.0.0' is invalid; write"
                 + " address/prefix such as 10.0.9.0/24",
             "c.yml:12:11: networks.n.ipam.config[2]: 'subnet' is missing; write one such as"
                 + " 10.1.0.0/24",
@@ -163,7 +164,7 @@ class NetworksTest {
   void settingsOfAnAttachmentAreAMapping() {
     assertThat(faults("services: {a: {image: i, networks: {default: 5}}}"))
         .containsExactly(
-            "c.yml:1:46: services.a.networks.default: a single value stands here; write a mapping");
+            "c.yml:1:46: services.a.networks.default: expected a mapping, but found a single value");
     assertThat(faults("services: {a: {image: i, networks: {}}}")).isEmpty();
   }
 
@@ -174,10 +175,10 @@ class NetworksTest {
                 "services: {'we b': {image: i, user: [], networks: [q r]}}\n"
                     + "networks: {q r: }\n"))
         .containsExactly(
-            "c.yml:1:12: services.we b: 's_we b' is refused; write a DNS name component: 1 to 63"
+            "c.yml:1:12: services.we b: 's_we b' is invalid; write a DNS name component: 1 to 63"
                 + " letters, digits, '-' or '_', starting and ending with a letter or digit",
-            "c.yml:1:31: services.we b.user: a list stands here; write a single value",
-            "c.yml:2:16: networks.q r: 's_q r' is refused; write a DNS name component: 1 to 63"
+            "c.yml:1:31: services.we b.user: expected a single value, but found a list",
+            "c.yml:2:16: networks.q r: 's_q r' is invalid; write a DNS name component: 1 to 63"
                 + " letters, digits, '-' or '_', starting and ending with a letter or digit");
   }
 
@@ -223,12 +224,11 @@ class NetworksTest {
                   d: {image: i, depends_on: [d, cc, a, a]}
                 """))
         .containsExactly(
-            "c.yml:3:17: services.b.depends_on: services wait for each other: b -> c -> b; remove"
-                + " one",
+            "c.yml:3:17: services.b.depends_on: services wait for each other: b -> c -> b; remove one of these dependencies",
             "c.yml:4:45: services.c.depends_on.b.condition: 'service_ok' is not known; write one of"
                 + " service_completed_successfully, service_healthy, service_started",
-            "c.yml:5:30: services.d.depends_on[0]: a service cannot wait for itself; remove it",
+            "c.yml:5:30: services.d.depends_on[0]: a service cannot wait for itself; remove this dependency",
             "c.yml:5:33: services.d.depends_on[1]: service 'cc' is not defined in this file",
-            "c.yml:5:40: services.d.depends_on[3]: service 'a' stands twice");
+            "c.yml:5:40: services.d.depends_on[3]: service 'a' is listed twice; remove one of the entries");
   }
 }

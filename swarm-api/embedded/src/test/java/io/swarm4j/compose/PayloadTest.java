@@ -80,8 +80,7 @@ class PayloadTest {
     assertThat(withMode("440").warnings())
         .extracting(Warning::toString)
         .containsExactly(
-            "c.yml:1:57: services.web.secrets[0].mode: 440 is decimal, that is 0670 in octal; write"
-                + " 0440 if you mean the permissions");
+            "c.yml:1:57: services.web.secrets[0].mode: 440 is read as a decimal number, which is 0670 in octal; write 0440 if you mean octal permissions");
     assertThatThrownBy(() -> withMode("rw-r"))
         .hasMessage(
             "c.yml:1:57: services.web.secrets[0].mode: 'rw-r' is not a file mode; write an octal one"
@@ -156,22 +155,22 @@ class PayloadTest {
                 "\n",
                 "c.yml:3:13: secrets.a.file: 'none.txt' does not exist: "
                     + folder.resolve("none.txt"),
-                "c.yml:4:3: secrets.b: has no content; write one of file, environment or"
+                "c.yml:4:3: secrets.b: the definition has no content; write one of file, environment or"
                     + " 'external: true'",
-                "c.yml:5:3: secrets.c: has several contents: [file, environment]; write one of"
+                "c.yml:5:3: secrets.c: the definition has several sources of content: [file, environment]; write one of"
                     + " file, environment or 'external: true'",
                 "c.yml:6:20: secrets.d.environment: 'NOT_SET' is not set in the environment; set"
                     + " it",
-                "c.yml:7:13: secrets.e.file: '0 bytes' is refused; write larger than 0 and less"
+                "c.yml:7:13: secrets.e.file: '0 bytes' is invalid; write larger than 0 and less"
                     + " than 512000 bytes",
-                "c.yml:8:3: secrets.f: has no content; write one of file, environment or"
+                "c.yml:8:3: secrets.f: the definition has no content; write one of file, environment or"
                     + " 'external: true'",
                 "c.yml:8:7: secrets.f.content: the content of a secret does not belong in the file; use"
                     + " 'file', 'environment' or 'external'",
                 "c.yml:9:29: secrets.g.file: an external secret takes no settings but its name;"
                     + " remove this key",
-                "c.yml:10:5: secrets.h: nothing stands here; write a mapping or remove the key",
-                "c.yml:10:5: secrets.h: has no content; write one of file, environment or"
+                "c.yml:10:5: secrets.h: expected a mapping, but found nothing; write a value or remove the key",
+                "c.yml:10:5: secrets.h: the definition has no content; write one of file, environment or"
                     + " 'external: true'"));
   }
 
@@ -183,7 +182,7 @@ class PayloadTest {
                 "services: {web: {image: i, secrets: [a, {source: b, target: a}]}}\n"
                     + "secrets: {a: {external: true}, b: {external: true}}\n"))
         .containsExactly(
-            "c.yml:1:41: services.web.secrets[1]: '/run/secrets/a' stands twice; write each value once");
+            "c.yml:1:41: services.web.secrets[1]: '/run/secrets/a' occurs more than once; write each value once");
   }
 
   private Stack withMode(String mode) {

@@ -95,11 +95,11 @@ class PortReaderTest {
   void faultsOfTheModelStandAtTheirPort() {
     assertThat(webFaults("ports: ['80', '80:80', '443:443', '80:81']"))
         .containsExactly(
-            "c.yml:1:62: services.web.ports[3]: 'TCP/80/INGRESS' stands twice; write each value"
+            "c.yml:1:62: services.web.ports[3]: 'TCP/80/INGRESS' occurs more than once; write each value"
                 + " once");
     assertThat(webFaults("ports: ['80:80'], deploy: {endpoint_mode: dnsrr}"))
         .containsExactly(
-            "c.yml:1:28: services.web.ports: does not fit the rest of the file; write host mode: a"
+            "c.yml:1:28: services.web.ports: the setting contradicts another setting; expected host mode: a"
                 + " port published with ingress mode can't be used with dnsrr mode");
   }
 
@@ -110,7 +110,7 @@ class PortReaderTest {
             "c.yml:1:36: services.web.ports[0]: 'target' is missing; write the port that the task"
                 + " listens on",
             "c.yml:1:58: services.web.ports[0].mode: 'hots' is not known; did you mean 'host'?",
-            "c.yml:1:64: services.web.ports[0].app_protocol: ports are balanced per connection;"
+            "c.yml:1:64: services.web.ports[0].app_protocol: app_protocol is not supported, because ports are balanced per connection;"
                 + " remove the key");
   }
 

@@ -62,15 +62,15 @@ class ProgramReaderTest {
       delimiter = '|',
       textBlock =
           """
-          a: {image: a, x-program: {}}                                 | services.a.x-program: write exactly one of jar, main and command
-          a: {image: a, x-program: {jar: a.jar, main: A}}              | write exactly one of
+          a: {image: a, x-program: {}}                                 | services.a.x-program: x-program needs exactly one of jar, main and command
+          a: {image: a, x-program: {jar: a.jar, main: A}}              | x-program needs exactly one of
           a: {image: a, x-program: {jar: a.jar, options: x}}           | x-program.options: unknown key; write one of
           a: {image: a, x-program: {command: x, jvm_options: -ea}}     | defined by jar or main
           a: {image: a, x-program: {jar: a.jar, class_path: b.jar}}    | defined by main
           a: {image: a, x-program: {command: []}}                      | write a command
           a: {image: a, x-program: {main: A, external_names: perhaps}} | x-program.external_names
-          a: {x-program: {jar: a.jar}}                                 | write image, too
-          a: {image: a, x-program: {main: A}}, b: {image: a, x-program: {main: B}} | services.b.x-program: another service has another program
+          a: {x-program: {jar: a.jar}}                                 | the service has no image; add the key image
+          a: {image: a, x-program: {main: A}}, b: {image: a, x-program: {main: B}} | services.b.x-program: another service defines a different program
           """)
   void aWrongProgramIsRefusedWithItsPlace(String services, String message) throws IOException {
     Path file = file("services: {" + services + "}");

@@ -141,7 +141,8 @@ class ProjectTest {
             "services.web.depends_on.ui: service 'ui' is not enabled; enable one of its profiles [tools]")
         .hasMessageContaining("service 'gone' is not defined")
         .hasMessageContaining("compose.yml:2:52: services.web.restart: 'often' is not known")
-        .hasMessageContaining("services.api.extends: service 'base' is not defined there")
+        .hasMessageContaining(
+            "services.api.extends: service 'base' is not defined in the file that extends refers to")
         .hasMessageContaining("services.api.env_file[0].path: 'absent.env' does not exist");
   }
 
@@ -226,7 +227,7 @@ class ProjectTest {
         "services: {a: {extends: b}, b: {extends: a}}"
       })
   void aFileThatLeadsBackToItselfIsRefused(String text) {
-    assertThatThrownBy(() -> read(text)).hasMessageContaining("leads back to itself");
+    assertThatThrownBy(() -> read(text)).hasMessageContaining("extends or include form a cycle");
   }
 
   @Test

@@ -143,8 +143,10 @@ class QuantitiesTest {
 
   @Test
   void wordsMustBeClosed() {
-    assertThatThrownBy(() -> Words.split("a \"b")).hasMessage("the quote \" is not closed");
+    assertThatThrownBy(() -> Words.split("a \"b"))
+        .hasMessage("has a quote that is not closed; add the closing \"");
     assertThatThrownBy(() -> Words.split("a \\"))
-        .hasMessage("the backslash at the end keeps nothing");
+        .hasMessage(
+            "ends with a backslash that escapes nothing; remove the backslash, or write two");
   }
 }

@@ -33,28 +33,27 @@ class RuleReaderTest {
   void whatIsMalformedIsReportedWhereItStands() {
     assertThat(webFaults("deploy: {x-swarm4j: {near: [db by=zone], topology: [node.labels.zone]}}"))
         .containsExactly(
-            "c.yml:1:56: services.web.deploy.x-swarm4j.near[0]: 'zone' is refused; write node.id,"
+            "c.yml:1:56: services.web.deploy.x-swarm4j.near[0]: 'zone' is invalid; write node.id,"
                 + " node.hostname, node.ip, node.role, node.platform.os, node.platform.arch,"
                 + " node.labels.<key> or engine.labels.<key>",
             "c.yml:1:80: services.web.deploy.x-swarm4j.topology[0]: a value is missing; write a"
                 + " maximum skew or a maximum number of replicas, as in node.labels.zone skew=1");
     assertThat(webFaults("deploy: {x-swarm4j: {prefer: [node.role weight=5], apart: [db wait=1]}}"))
         .hasSize(2)
-        .anyMatch(fault -> fault.contains("prefer[0]: 'node.role' is refused; write one operator"))
+        .anyMatch(fault -> fault.contains("prefer[0]: 'node.role' is invalid; write one operator"))
         .anyMatch(
-            fault -> fault.contains("apart[0]: 'db wait=1' is refused; write a rule such as"));
+            fault -> fault.contains("apart[0]: 'db wait=1' is invalid; write a rule such as"));
     assertThat(webFaults("deploy: {labels: {swarm4j.placement.close: db}}"))
         .singleElement()
         .asString()
-        .contains("'swarm4j.placement.close' is refused; write swarm4j.placement.near, ");
+        .contains("'swarm4j.placement.close' is invalid; write swarm4j.placement.near, ");
   }
 
   @Test
   void rulesThatNoSwarmCanKeepTogetherAreRefused() {
     assertThat(webFaults("deploy: {x-swarm4j: {near: [db], apart: [db by=node.labels.zone]}}"))
         .containsExactly(
-            "c.yml:1:69: services.web.deploy.x-swarm4j.apart[0]: does not fit the rest of the file;"
-                + " write either this rule or the rule 'near db', because tasks cannot be both near and apart from 'db'");
+            "c.yml:1:69: services.web.deploy.x-swarm4j.apart[0]: the setting contradicts another setting; expected either this rule or the rule 'near db', because tasks cannot be both near and apart from 'db'");
     assertThat(webFaults("deploy: {mode: global, x-swarm4j: {apart: [web]}}"))
         .singleElement()
         .asString()

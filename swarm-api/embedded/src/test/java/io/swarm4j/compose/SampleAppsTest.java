@@ -150,7 +150,7 @@ class SampleAppsTest {
                     + " the stack and is then called co_root_pass, or 'secrets: {root_pass:"
                     + " {external: true}}' for one that exists as root_pass; the stack's name is"
                     + " put before names that are not external",
-                "company.yml:19:18: services.web.stop_signal: 'SIG TERM' is refused; write a signal"
+                "company.yml:19:18: services.web.stop_signal: 'SIG TERM' is invalid; write a signal"
                     + " name such as SIGTERM, or its number",
                 "company.yml:20:3: services.api: 'image' is missing; write a reference such as"
                     + " nginx:1.27; images are not built from sources",

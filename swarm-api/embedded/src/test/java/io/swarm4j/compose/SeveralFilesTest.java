@@ -180,7 +180,7 @@ class SeveralFilesTest {
             "(?s).*/a.yml:1:25: services.web.image: .*/b.yml:1:23: services.web.tty: .*"
                 + "/b.yml:1:31: services.none: 'image' is missing.*");
     assertThatThrownBy(() -> read("services: {web: {image: a}}", "- b"))
-        .hasMessageContaining("b.yml:1:1: a list stands here; write a mapping");
+        .hasMessageContaining("b.yml:1:1: expected a mapping, but found a list");
     assertThatThrownBy(() -> ComposeFile.read(List.of(), ComposeOptions.of("s")))
         .hasMessageContaining("name at least one");
   }

@@ -40,12 +40,12 @@ class WhatDockerTakesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "always | ANY | 0 | it is read as {condition: any}",
-        "unless-stopped | ANY | 0 | it is read as {condition: any}",
-        "on-failure | ON_FAILURE | 0 | it is read as {condition: on-failure}",
-        "on-failure:7 | ON_FAILURE | 7 | it is read as {condition: on-failure, max_attempts: 7}",
-        "On-Failure:2 | ON_FAILURE | 2 | it is read as {condition: on-failure, max_attempts: 2}",
-        "no | | 0 | tasks are restarted unless that says {condition: none}",
+        "always | ANY | 0 | the value is read as {condition: any}",
+        "unless-stopped | ANY | 0 | the value is read as {condition: any}",
+        "on-failure | ON_FAILURE | 0 | the value is read as {condition: on-failure}",
+        "on-failure:7 | ON_FAILURE | 7 | the value is read as {condition: on-failure, max_attempts: 7}",
+        "On-Failure:2 | ON_FAILURE | 2 | the value is read as {condition: on-failure, max_attempts: 2}",
+        "no | | 0 | tasks are restarted unless restart_policy has {condition: none}",
         "sometimes | | 0 | 'sometimes' is not known and has no effect"
       })
   void restartIsReadAsTheDockerCliReadsIt(
@@ -74,7 +74,10 @@ class WhatDockerTakesTest {
     String keys = "restart: always, deploy: {restart_policy: {condition: none}}";
 
     assertThat(web(keys).task().effectiveRestart().condition()).isEqualTo(RestartCondition.NONE);
-    assertThat(webWarnings(keys)).singleElement().asString().contains("which is there and counts");
+    assertThat(webWarnings(keys))
+        .singleElement()
+        .asString()
+        .contains("which is already set and takes precedence");
     assertThat(web("restart: always, deploy: {mode: global-job}").task().restart()).isNull();
     assertThat(web("deploy: {restart_policy: {condition: unless-stopped}}").task().restart())
         .isEqualTo(RestartPolicy.builder().condition(RestartCondition.ANY).build());
@@ -176,12 +179,10 @@ class WhatDockerTakesTest {
         .containsExactly(
             "c.yml:2:33: services.a.depends_on[1]: dropped: service 'gone' is not defined in this"
                 + " file",
-            "c.yml:3:17: services.b.depends_on: dropped: services wait for each other: b -> c -> b;"
-                + " remove one",
+            "c.yml:3:17: services.b.depends_on: dropped: services wait for each other: b -> c -> b; remove one of these dependencies",
             "c.yml:3:17: services.b.depends_on: service 'idle' has 0 replicas: other"
                 + " services do not wait for it",
-            "c.yml:6:33: services.e.depends_on[1]: dropped: a service cannot wait for itself;"
-                + " remove it");
+            "c.yml:6:33: services.e.depends_on[1]: dropped: a service cannot wait for itself; remove this dependency");
   }
 
   private static Dependency started(String service) {
@@ -224,7 +225,7 @@ class WhatDockerTakesTest {
         .containsExactly(tuple(1L << 20, 0700));
     assertThat(webWarnings(tmpfs))
         .containsExactly(
-            "c.yml:1:36: services.web.tmpfs[0]: dropped: 'noexec,uid=5' is not known of a tmpfs;"
+            "c.yml:1:36: services.web.tmpfs[0]: dropped: 'noexec,uid=5' is not known as a tmpfs option;"
                 + " write size=64m, mode=1777, ro or rw");
     assertThat(webWarnings("volumes: ['/a:/b:nosuid']"))
         .singleElement()
@@ -289,8 +290,8 @@ class WhatDockerTakesTest {
     assertThat(stack.warnings())
         .extracting(Warning::toString)
         .containsExactly(
-            "c.yml:1:41: services.web.secrets[1]: dropped: the same stands above; remove one",
-            "c.yml:1:58: services.web.configs[1]: dropped: the same stands above; remove one");
+            "c.yml:1:41: services.web.secrets[1]: dropped: the entry duplicates an earlier entry; remove one of them",
+            "c.yml:1:58: services.web.configs[1]: dropped: the entry duplicates an earlier entry; remove one of them");
   }
 
   @Test
@@ -303,8 +304,7 @@ class WhatDockerTakesTest {
             });
     assertThat(webWarnings("environment: ['A B=c']"))
         .containsExactly(
-            "c.yml:1:42: services.web.environment[0]: 'A B' is the name of a variable here, blanks"
-                + " included; write NAME=value");
+            "c.yml:1:42: services.web.environment[0]: 'A B' is used as the name of the variable, including the spaces; write NAME=value");
   }
 
   @Test
@@ -334,7 +334,8 @@ class WhatDockerTakesTest {
 
     assertThat(read(text).services()).hasSize(1);
     assertThat(refusals(text + "services: {}\n"))
-        .containsExactly("c.yml:5:1: a second document begins here; one file is one stack");
+        .containsExactly(
+            "c.yml:5:1: a second document begins here, but a compose file can have only one; remove the document, or move it to another file");
   }
 
   @Test
@@ -347,7 +348,7 @@ class WhatDockerTakesTest {
         .extracting(Warning::toString)
         .containsExactly(
             "c.yml:1:42: services.web.environment[0]: variable A is empty here, though the"
-                + " environment has a value; write the name alone to take that");
+                + " environment has a value; to use that value, write only the name");
   }
 
   @ParameterizedTest

@@ -69,8 +69,8 @@ class YamlReaderTest {
           a: b: c                  | 1:5: malformed YAML: mapping values are not allowed here; indent the line like its neighbours, or quote its value
           a: [1                    | 1:6: malformed YAML: while parsing a flow sequence: expected ',' or ']', but got <stream end>
           a: 'x                    | 1:6: malformed YAML: while scanning a quoted scalar: found unexpected end of stream
-          a: *x                    | 1:4: alias *x names nothing; put &x before it
-          a: &x [*x]               | 1:8: alias *x stands inside what it names
+          a: *x                    | 1:4: alias *x refers to an undefined anchor; define &x earlier in the file
+          a: &x [*x]               | 1:8: alias *x is used inside the value that it refers to; remove the alias
           a: !custom 1             | 1:4: tag !custom is not supported; remove it
           a: [!reset 1]            | 1:5: tag !reset is not supported; remove it
           ? [a] : b                | 1:3: a key must be a single value, not a list or mapping
@@ -84,7 +84,7 @@ class YamlReaderTest {
   void lineThatIsIndentedLikeNoOtherIsNamed() {
     assertThat(faults("services:\n  web:\n    image: i\n   ports: [80]\n"))
         .containsExactly(
-            "c.yml:4:4: malformed YAML: this does not belong to the lines above; indent the line"
+            "c.yml:4:4: malformed YAML: this line does not fit the structure of the lines above; indent the line"
                 + " like its neighbours");
   }
 
@@ -106,7 +106,8 @@ class YamlReaderTest {
   @Test
   void oneFileIsOneDocument() {
     assertThat(faults("services: {web: {image: i}}\n---\nservices: {}\n"))
-        .containsExactly("c.yml:2:1: a second document begins here; one file is one stack");
+        .containsExactly(
+            "c.yml:2:1: a second document begins here, but a compose file can have only one; remove the document, or move it to another file");
   }
 
   @Test
@@ -119,28 +120,28 @@ class YamlReaderTest {
                   web: {image: k}
                 """))
         .containsExactly(
-            "c.yml:2:19: key 'image' stands twice; the first is in line 2",
-            "c.yml:2:49: key 'A' stands twice; the first is in line 2",
+            "c.yml:2:19: key 'image' occurs twice; the first is in line 2",
+            "c.yml:2:49: key 'A' occurs twice; the first is in line 2",
             "c.yml:2:56: services.web.usr: unknown key; did you mean user?",
-            "c.yml:3:3: key 'web' stands twice; the first is in line 2");
+            "c.yml:3:3: key 'web' occurs twice; the first is in line 2");
   }
 
   @Test
   void wrongKindsOfNodesAreNamed() {
-    assertThat(faults("- a\n")).containsExactly("c.yml:1:1: a list stands here; write a mapping");
+    assertThat(faults("- a\n")).containsExactly("c.yml:1:1: expected a mapping, but found a list");
     assertThat(faults("services: []\n"))
-        .containsExactly("c.yml:1:1: services: a list stands here; write a mapping");
+        .containsExactly("c.yml:1:1: services: expected a mapping, but found a list");
     assertThat(faults("services: {web: x, b: {image: [], ports: 80, labels: 1, tty: {}, dns: {}}}"))
         .containsExactly(
-            "c.yml:1:17: services.web: a single value stands here; write a mapping",
-            "c.yml:1:24: services.b.image: a list stands here; write a single value",
-            "c.yml:1:42: services.b.ports: a single value stands here; write a list",
-            "c.yml:1:54: services.b.labels: a single value stands here; write a mapping",
-            "c.yml:1:57: services.b.tty: a mapping stands here; write a single value",
-            "c.yml:1:66: services.b.dns: a mapping stands here; write a list");
+            "c.yml:1:17: services.web: expected a mapping, but found a single value",
+            "c.yml:1:24: services.b.image: expected a single value, but found a list",
+            "c.yml:1:42: services.b.ports: expected a list, but found a single value",
+            "c.yml:1:54: services.b.labels: expected a mapping, but found a single value",
+            "c.yml:1:57: services.b.tty: expected a single value, but found a mapping",
+            "c.yml:1:66: services.b.dns: expected a list, but found a mapping");
     assertThat(Yml.webFaults("ports: , tty: maybe"))
         .containsExactly(
-            "c.yml:1:34: services.web.ports: has no value; write one or remove the key",
+            "c.yml:1:34: services.web.ports: the key has no value; write one or remove the key",
             "c.yml:1:42: services.web.tty: 'maybe' is not a boolean; write true or false");
   }
 
@@ -192,7 +193,8 @@ class YamlReaderTest {
     assertThat(faults(bomb + "services: {web: {image: i}}\n"))
         .singleElement()
         .asString()
-        .endsWith("aliases make this larger than 16777216 characters; write out less");
+        .endsWith(
+            "the value has more than 16777216 characters when its aliases are expanded; use fewer or smaller aliases");
   }
 
   @Test
@@ -206,7 +208,8 @@ class YamlReaderTest {
     assertThat(faults(bomb.toString()))
         .singleElement()
         .asString()
-        .endsWith("the file produces more than can be handled; write out less");
+        .endsWith(
+            "the file expands to too much data; use fewer or smaller variables, port ranges and referenced files");
   }
 
   @Test

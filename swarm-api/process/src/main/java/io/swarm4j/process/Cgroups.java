@@ -123,7 +123,7 @@ final class Cgroups {
       Files.writeString(control, "+" + controller);
       return true;
     } catch (IOException refused) {
-      LOG.debug("controller {} is not to be had below {}", controller, group);
+      LOG.debug("the cgroup controller {} cannot be enabled below {}", controller, group);
       return false;
     }
   }

@@ -66,7 +66,8 @@ final class DataDirectory implements AutoCloseable {
       try {
         if (!isLocked(channel)) {
           throw new UnavailableException(
-              root + " is in use by another process runtime: give each a folder of its own");
+              root
+                  + " is in use by another process runtime: give each runtime a folder of its own");
         }
         Folders.createPrivate(root.resolve("tasks"));
         String identity = identity(root);
@@ -239,7 +240,7 @@ final class DataDirectory implements AutoCloseable {
       }
       lock.close();
     } catch (IOException failure) {
-      LOG.warn("the folder {} could not be given free gracefully", root, failure);
+      LOG.warn("the folder {} could not be released cleanly", root, failure);
     }
   }
 }

@@ -72,8 +72,9 @@ final class FreshStart {
       reset = known;
       if (known.isEmpty()) {
         LOG.warn(
-            "this JVM was started with signals ignored, as nohup does, and its tasks ignore them,"
-                + " too: start it without that, or install coreutils 8.31 or later, or perl");
+            "this JVM was started with some signals ignored, for example by nohup, and its tasks"
+                + " will ignore them too; start the JVM without ignoring signals, or install perl"
+                + " or coreutils 8.31 or later");
       }
     }
     return known;

@@ -227,7 +227,8 @@ final class Launch {
               + wanted
               + " of "
               + context.name()
-              + " leads out of the task's folder: name one inside, or an absolute path");
+              + " leads out of the task's folder; use a relative path inside that folder, or an"
+              + " absolute path");
     }
   }
 
@@ -241,7 +242,8 @@ final class Launch {
     words.addAll(replaced ? spec().command() : image.command());
     words.addAll(!spec().args().isEmpty() || replaced ? spec().args() : image.args());
     if (words.isEmpty()) {
-      throw failed("image " + spec().image() + " takes its command from the service: give one");
+      throw failed(
+          "image " + spec().image() + " has no command of its own; set a command in the service");
     }
     return mapped(extension.words(words), false);
   }
@@ -282,7 +284,7 @@ final class Launch {
     try {
       Files.createDirectories(dir);
     } catch (IOException failure) {
-      throw failed("working directory " + dir + " cannot be made: " + failure.getMessage());
+      throw failed("working directory " + dir + " cannot be created: " + failure.getMessage());
     }
   }
 

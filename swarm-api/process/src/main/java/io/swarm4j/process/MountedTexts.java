@@ -76,7 +76,11 @@ final class MountedTexts {
       } catch (CharacterCodingException noText) {
         // The file is not UTF-8 text, so the task uses it unchanged.
       } catch (IOException failure) {
-        LOG.warn("names and paths in {} are not replaced: {}", file, failure.toString());
+        LOG.warn(
+            "the host names and container paths in the mounted file {} cannot be replaced, so the"
+                + " task uses the file unchanged: {}",
+            file,
+            failure.toString());
       }
     }
     Path copy = copies.getOrDefault(file, file);

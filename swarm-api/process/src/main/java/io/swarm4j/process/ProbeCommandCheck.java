@@ -80,7 +80,8 @@ final class ProbeCommandCheck {
       add(
           where + ".name",
           callback.name(),
-          "a check that the node's runtime has (it has " + new TreeSet<>(callbacks) + ")");
+          "a health callback that is registered with the node's runtime, which has "
+              + new TreeSet<>(callbacks));
     }
   }
 
@@ -90,8 +91,10 @@ final class ProbeCommandCheck {
           where + ".command",
           name,
           name.contains("/")
-              ? "an executable file of the node; make it before the service"
-              : "a command of the node; install it, or give its path (PATH is " + path + ")");
+              ? "an executable file on the node; create the file before you create the service"
+              : "a command that is installed on the node; install it, or give its path (PATH is "
+                  + path
+                  + ")");
     }
   }
 

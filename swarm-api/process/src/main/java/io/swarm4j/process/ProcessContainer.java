@@ -257,7 +257,11 @@ final class ProcessContainer extends SteppedContainer {
     try {
       folder.forgetFiles();
     } catch (IOException failure) {
-      LOG.warn("task={} leaves files in {}", context.name(), folder.memory(), failure);
+      LOG.warn(
+          "the secrets and configs of task={} could not be deleted from {}",
+          context.name(),
+          folder.memory(),
+          failure);
     }
   }
 
@@ -277,7 +281,7 @@ final class ProcessContainer extends SteppedContainer {
           try {
             runtime.tree().kill(leader, mark);
           } catch (IOException survivors) {
-            LOG.warn("task={} has not ended: {}", context.name(), survivors.getMessage());
+            LOG.warn("task={} could not be killed: {}", context.name(), survivors.getMessage());
           }
         });
   }
@@ -456,7 +460,7 @@ final class ProcessContainer extends SteppedContainer {
           refusal(
               "the process runtime cannot run commands as "
                   + spec.user()
-                  + ": leave the user out, or name that of the JVM"));
+                  + "; omit the user, or specify the user that runs this JVM"));
     }
     return beside(plan).start(spec, streams, loop());
   }
@@ -541,7 +545,8 @@ final class ProcessContainer extends SteppedContainer {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException late) {
-      LOG.debug("task={} ends without a last sample", context.name(), late);
+      LOG.debug(
+          "task={} is stopped without a final sample of its resource usage", context.name(), late);
     }
   }
 }

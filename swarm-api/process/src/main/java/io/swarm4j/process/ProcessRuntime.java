@@ -244,8 +244,8 @@ public final class ProcessRuntime implements Runtime {
   Optional<TaskCgroup> limits(String task, ResourceRequirements wanted) throws IOException {
     if (!cgroups.canEnforce(wanted) && warned.compareAndSet(false, true)) {
       LOG.warn(
-          "limits of tasks are not all enforced: this process needs a control group of its own that"
-              + " it may write, under systemd a unit with Delegate=yes");
+          "some resource limits of tasks are not enforced, because this JVM has no writable control"
+              + " group of its own; under systemd, run it in a unit with Delegate=yes");
     }
     return cgroups.create(data.cgroup(task), wanted);
   }

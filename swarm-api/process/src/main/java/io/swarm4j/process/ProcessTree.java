@@ -71,7 +71,10 @@ final class ProcessTree {
 
   private static void end(Process leader, String signal) {
     if (leader.isAlive()) {
-      LOG.debug("signal={} cannot be sent to pid={}; it is ended", signal, leader.pid());
+      LOG.debug(
+          "signal={} cannot be sent to pid={}; terminating the process instead",
+          signal,
+          leader.pid());
       leader.descendants().forEach(ProcessHandle::destroy);
       leader.destroy();
     }
@@ -242,7 +245,7 @@ final class ProcessTree {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException slow) {
-      LOG.debug("processes {} take their time to die", handles);
+      LOG.debug("the killed processes {} have not all exited after one second", handles);
     }
   }
 

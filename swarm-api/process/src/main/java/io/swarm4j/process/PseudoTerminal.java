@@ -51,9 +51,10 @@ final class PseudoTerminal {
       }
     }
     String text =
-        "a terminal needs the command script of util-linux 2."
+        "a terminal needs the command 'script' of util-linux 2."
             + OLDEST_MINOR
-            + " or later, which this machine does not have: install it, or ask for no terminal";
+            + " or later, which this machine does not have: install it, or run the command without"
+            + " a terminal";
     throw new TaskFailure(new Reason.StartFailed(text), text);
   }
 

@@ -50,7 +50,7 @@ final class TerminalWindow {
     try {
       work.execute(this::apply);
     } catch (RejectedExecutionException closed) {
-      LOG.debug("a terminal is not resized: the runtime is closed");
+      LOG.debug("a terminal could not be resized, because the runtime is closed");
     }
   }
 
@@ -67,7 +67,7 @@ final class TerminalWindow {
           return;
         }
       } catch (IOException failed) {
-        LOG.debug("a terminal is not resized", failed);
+        LOG.debug("a terminal could not be resized", failed);
         return;
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();

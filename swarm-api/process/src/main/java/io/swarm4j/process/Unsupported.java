@@ -43,7 +43,7 @@ final class Unsupported {
         check.orThrow();
       } catch (InvalidSpecException lacking) {
         LOG.warn(
-            "task={} is a program, and runs without {}",
+            "task={} runs as a program instead of a container, so these settings are ignored: {}",
             task.name(),
             lacking.faults().stream().map(Fault::path).toList());
         check = Check.of("task.container");
@@ -57,8 +57,9 @@ final class Unsupported {
           mount.target(),
           program
               ? "bind mounts, tmpfs, and local volumes without options"
-              : "named volumes without options, which stand below SWARM_VOLUMES_DIR, and bind mounts of a"
-                  + " path onto itself: a process sees the files of its host");
+              : "writable named volumes without options, which are folders below SWARM_VOLUMES_DIR,"
+                  + " and bind mounts whose source equals their target, because a process sees"
+                  + " the host's file system");
     }
     check.orThrow();
   }
@@ -78,19 +79,24 @@ final class Unsupported {
         isOwnUser(spec.user()),
         "user",
         spec.user(),
-        "none, or the user of this JVM: " + self());
-    unless(check, spec.groups().isEmpty(), "groups", spec.groups(), "none");
+        "no user, or the user of this JVM, which is " + self());
+    unless(check, spec.groups().isEmpty(), "groups", spec.groups(), "no additional groups");
     unless(check, !spec.tty(), "tty", spec.tty(), "no terminal");
-    unless(check, !spec.readOnly(), "readOnly", spec.readOnly(), "a file system that is shared");
-    unless(check, spec.sysctls().isEmpty(), "sysctls", spec.sysctls(), "none");
-    unless(check, spec.ulimits().isEmpty(), "ulimits", spec.ulimits(), "none");
+    unless(
+        check,
+        !spec.readOnly(),
+        "readOnly",
+        spec.readOnly(),
+        "false, because a process shares the host's file system");
+    unless(check, spec.sysctls().isEmpty(), "sysctls", spec.sysctls(), "no sysctls");
+    unless(check, spec.ulimits().isEmpty(), "ulimits", spec.ulimits(), "no ulimits");
     unless(check, spec.oomScoreAdj() == 0, "oomScoreAdj", spec.oomScoreAdj(), "0");
     unless(
         check,
         spec.privileges().equals(Privileges.NONE),
         "privileges",
         spec.privileges(),
-        "those of this JVM");
+        "no privilege settings, because a process has the privileges of this JVM");
   }
 
   private static boolean isOwnPath(Mount mount) {

@@ -289,7 +289,8 @@ class ProcessRuntimeTest {
 
   @Test
   void whatCannotStartSaysWhy() {
-    assertStartFails(ContainerSpec.of("process"), "takes its command from the service");
+    assertStartFails(
+        ContainerSpec.of("process"), "has no command of its own; set a command in the service");
     assertStartFails(
         ContainerSpec.of("process").withCommand(List.of("frobnicate")),
         "no such command: frobnicate (PATH is /usr/local/sbin:");

@@ -37,7 +37,9 @@ final class Coverage {
   void serverOnly(String service) {
     if (!hasRelays.getAsBoolean()) {
       throw new ConflictException(
-          "no fault can reach service " + service + ": this swarm has no data plane in user space");
+          "network faults cannot affect service "
+              + service
+              + ", because this swarm has no data plane in user space");
     }
     serversOnly.add(service);
   }
@@ -63,12 +65,12 @@ final class Coverage {
     }
     String why =
         !hasRelays.getAsBoolean()
-            ? "this swarm has no data plane in user space, where the relays are"
+            ? "this swarm has no data plane in user space, which network faults require"
             : serversOnly.contains(task.peer().service()) ? null : tasks.bypass(task);
     if (why == null || !concerns(rules, task.peer(), view)) {
       return Optional.empty();
     }
-    String text = "cannot reach the traffic of task " + task.peer().slot();
+    String text = "cannot intercept the traffic of task " + task.peer().slot();
     Map<InetSocketAddress, String> destinations = tasks.destinations(task);
     if (destinations == null) {
       return Optional.of(text + ": " + why);

@@ -85,7 +85,11 @@ final class FaultsApi implements Faults {
     Check.of("Faults.partition")
         .that(!one.isEmpty(), "some", some, "at least one name")
         .that(!other.isEmpty(), "others", others, "at least one name")
-        .that(Collections.disjoint(one, other), "others", others, "no name of the first group")
+        .that(
+            Collections.disjoint(one, other),
+            "others",
+            others,
+            "only names that are not in the first group")
         .orThrow();
     return onNetwork(
         Stream.concat(one.stream(), other.stream()).toList(),
@@ -206,7 +210,7 @@ final class FaultsApi implements Faults {
     }
     if (found.isEmpty() && side.kind() != Side.Kind.NODE) {
       throw new ConflictException(
-          fault + " is refused, because no task of it runs; await the service first");
+          fault + " is refused, because " + side + " has no running task; await the service first");
     }
     return found;
   }
@@ -271,7 +275,7 @@ final class FaultsApi implements Faults {
   @Override
   public synchronized Active powerOff(String node) {
     requireOpen();
-    Side side = side(node, Side.Kind.NODE, "a node; for tasks there is kill");
+    Side side = side(node, Side.Kind.NODE, "the name of a node; to stop tasks, use kill");
     Rule dark = Rule.silence((from, to) -> side.test(from) || side.test(to));
     return stopNode("power-off of " + side, side, dark, power::powerOff);
   }
@@ -293,7 +297,7 @@ final class FaultsApi implements Faults {
     }
     if (!stopped) {
       throw new ConflictException(
-          text + " is refused, because that node does not run; powerOn starts it");
+          text + " is refused, because the node is not running; start it with powerOn");
     }
     return new InForce(text, added, Target.PROCESSES, node, () -> {}).begun();
   }
@@ -301,7 +305,7 @@ final class FaultsApi implements Faults {
   @Override
   public synchronized void powerOn(String node) {
     requireOpen();
-    Side side = side(node, Side.Kind.NODE, "a node");
+    Side side = side(node, Side.Kind.NODE, "the name of a node");
     List<InForce> stops = inForce.stream().filter(fault -> side.equals(fault.stopped)).toList();
     stops.forEach(InForce::close);
     restart(side);
@@ -327,7 +331,7 @@ final class FaultsApi implements Faults {
 
   @Override
   public void serverOnly(String service) {
-    coverage.serverOnly(side(service, Side.Kind.SERVICE, "a service").name());
+    coverage.serverOnly(side(service, Side.Kind.SERVICE, "the name of a service").name());
   }
 
   @Override
@@ -492,7 +496,7 @@ final class FaultsApi implements Faults {
               !oneWay.isNegative() && oneWay.compareTo(MAX_LATENCY) <= 0,
               "oneWay",
               oneWay,
-              "zero to one hour")
+              "a duration from zero to one hour")
           .orThrow();
       return inject("latency of " + oneWay.toMillis() + " ms", Effect.LATENCY, oneWay.toNanos());
     }
@@ -504,7 +508,7 @@ final class FaultsApi implements Faults {
               bytesPerSecond > 0,
               "bytesPerSecond",
               bytesPerSecond,
-              "1 or more; for no traffic at all there is partition")
+              "1 or more; to block all traffic, use partition")
           .orThrow();
       return inject("bandwidth of " + bytesPerSecond + " B/s", Effect.BANDWIDTH, bytesPerSecond);
     }

@@ -120,14 +120,17 @@ final class LocalTasks {
    */
   @Nullable String bypass(LocalTask task) {
     String serverOnly =
-        "if it opens no connections, say so with serverOnly(\"" + task.peer().service() + "\")";
+        "if the task opens no connections, declare that with serverOnly(\""
+            + task.peer().service()
+            + "\")";
     if (!covered.contains(task.id())) {
-      return "it is a native program or a container, whose connections pass no relay; "
+      return "the task is a native program or a container, whose outgoing connections bypass fault"
+          + " injection; "
           + serverOnly;
     }
     return resolving.contains(task.id()) && !relayed.contains(task.id())
-        ? "it looks addresses up with resolve(), and so passes no relay; use connect() or reach()"
-            + " of its JvmTask or, "
+        ? "the task looks addresses up with resolve(), so its connections bypass fault injection;"
+            + " use connect() or reach() of its JvmTask or, "
             + serverOnly
         : null;
   }

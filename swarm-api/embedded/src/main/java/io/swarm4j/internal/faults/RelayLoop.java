@@ -74,7 +74,8 @@ final class RelayLoop implements AutoCloseable {
     try {
       this.selector = Selector.open();
     } catch (IOException failure) {
-      throw new UnavailableException("the relays for faults cannot start: " + failure, failure);
+      throw new UnavailableException(
+          "the network relays for fault injection cannot start: " + failure, failure);
     }
     this.thread = time.newThreads(name).newThread(this::run);
     thread.start();
@@ -119,7 +120,7 @@ final class RelayLoop implements AutoCloseable {
       }
       List.copyOf(relays).forEach(Relay::close);
     } catch (IOException failure) {
-      LOG.error("the relays for faults have stopped", failure);
+      LOG.error("the network relays for fault injection have stopped", failure);
     } finally {
       closed = true;
       refuseJobs();
@@ -137,7 +138,7 @@ final class RelayLoop implements AutoCloseable {
         relay.advance();
       }
     } catch (IOException | RuntimeException failure) {
-      LOG.warn("a relay for faults has failed, and is closed", failure);
+      LOG.warn("a network relay for fault injection has failed and is closed", failure);
       relay.close();
     }
   }

@@ -65,7 +65,10 @@ record Settling(Rules rules, LocalTasks tasks, NodePower power, List<String> man
   private void await(Predicate<View> condition) {
     try {
       if (!power.await(condition, LIMIT)) {
-        LOG.warn("the managers have not learned within {} what a fault has done", LIMIT);
+        LOG.warn(
+            "the managers have not recorded the effect of an injected fault within {}; continuing"
+                + " without waiting for it",
+            LIMIT);
       }
     } catch (UnavailableException closedOrInterrupted) {
       LOG.debug("the effect of a fault was not awaited", closedOrInterrupted);

@@ -58,9 +58,9 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
               + name
               + "'; the nodes are "
               + view.nodes().stream().map(Node::hostname).sorted().toList()
-              + ", the services "
+              + ", the services are "
               + view.services().stream().map(Service::qualifiedName).sorted().toList()
-              + ", and a slot of theirs is written like web.2");
+              + ", and a slot of a service is written like web.2");
     }
     if (found.size() > 1) {
       throw new ConflictException(

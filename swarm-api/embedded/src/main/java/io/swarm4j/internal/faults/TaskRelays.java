@@ -146,9 +146,11 @@ final class TaskRelays implements BackendRelays {
       return result.get();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while a relay was opened");
+      throw new InterruptedIOException(
+          "the thread was interrupted while it opened a network relay for fault injection");
     } catch (ExecutionException failed) {
-      throw new IOException("no relay for faults can be opened: " + failed.getCause(), failed);
+      throw new IOException(
+          "a network relay for fault injection cannot be opened: " + failed.getCause(), failed);
     }
   }
 

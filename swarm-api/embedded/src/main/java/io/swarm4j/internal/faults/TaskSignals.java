@@ -51,7 +51,7 @@ final class TaskSignals {
     }
     String refusals = send("CONT", released);
     if (!refusals.isEmpty()) {
-      LOG.debug("some tasks were not frozen any more: {}", refusals);
+      LOG.debug("some frozen tasks could not be resumed: {}", refusals);
     }
   }
 

@@ -1,4 +1,4 @@
-# warning: it is read as {condition: any}
+# warning: the value is read as {condition: any}
 services:
   written:
     image: bakery/oven:4

@@ -1,4 +1,4 @@
-# warning: which is there and counts
+# warning: which is already set and takes precedence
 services:
   written:
     image: bakery/oven:4

@@ -1,4 +1,4 @@
-# warning: unless that says {condition: none}
+# warning: unless restart_policy has {condition: none}
 services:
   written:
     image: bakery/oven:4

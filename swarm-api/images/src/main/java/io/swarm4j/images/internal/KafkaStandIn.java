@@ -74,7 +74,9 @@ public final class KafkaStandIn implements StandIn {
       throw new UnavailableException(
           "Kafka is not on the class path: add the dependency org.apache.kafka:kafka_2.13, or set"
               + " KAFKA_HOME to an unpacked release"
-              + (home == null ? "" : ", which " + home + " is not"));
+              + (home == null
+                  ? ""
+                  : " (KAFKA_HOME is " + home + ", which is not a Kafka release)"));
     }
     String sentence = StandIn.announce("Kafka", version, repository, tag);
     Program image =

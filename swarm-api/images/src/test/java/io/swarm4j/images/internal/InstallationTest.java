@@ -24,7 +24,8 @@ class InstallationTest {
     assertThatThrownBy(() -> RabbitStandIn.program("4", NOTHING))
         .hasMessageContaining("apt install rabbitmq-server");
     assertThatThrownBy(() -> KafkaStandIn.program("apache/kafka", "4.1.2", "/nowhere"))
-        .hasMessageContainingAll("org.apache.kafka:kafka_2.13", "which /nowhere is not");
+        .hasMessageContainingAll(
+            "org.apache.kafka:kafka_2.13", "/nowhere, which is not a Kafka release");
   }
 
   @Test

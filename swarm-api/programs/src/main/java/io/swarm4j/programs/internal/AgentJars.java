@@ -75,25 +75,26 @@ final class AgentJars {
         return instrument(FileSystems.getFileSystem(jrt));
       }
       if (!Files.exists(home.resolve("lib/jrt-fs.jar"))) {
-        throw new IOException("it needs Java " + OLDEST + " or later");
+        throw new IOException("the agent needs Java " + OLDEST + " or later");
       }
       try (FileSystem image = FileSystems.newFileSystem(jrt, Map.of("java.home", "" + home))) {
         return instrument(image);
       }
     } catch (RuntimeException unknown) {
-      throw new IOException("it does not know this JDK: " + unknown.getMessage(), unknown);
+      throw new IOException(
+          "the agent does not support this JDK: " + unknown.getMessage(), unknown);
     }
   }
 
   private static Map<String, byte[]> instrument(FileSystem image) throws IOException {
     if (!Files.isDirectory(image.getPath("/modules/java.instrument"))) {
-      throw new IOException("it needs the module java.instrument");
+      throw new IOException("the agent needs the module java.instrument");
     }
     ClassFileLocator classes = new BaseModule(image.getPath("/modules/java.base"));
     byte[] object = classes.locate(Object.class.getName()).resolve();
     int version = ByteBuffer.wrap(object).getShort(MAJOR_VERSION) - ProgramTask.CLASS_FILE_OFFSET;
     if (version < OLDEST) {
-      throw new IOException("it needs Java " + OLDEST + " or later, not " + version);
+      throw new IOException("the agent needs Java " + OLDEST + " or later, not " + version);
     }
     return CallSites.instrument(classes);
   }
@@ -122,7 +123,7 @@ final class AgentJars {
       for (String name : CLASSES) {
         try (InputStream in = Premain.class.getResourceAsStream(name + ".class")) {
           if (in == null) {
-            throw new IOException("its class " + name + " is not on the class path");
+            throw new IOException("the agent's class " + name + " is not on the class path");
           }
           String folder = Premain.class.getPackageName().replace('.', '/');
           jar.putNextEntry(new ZipEntry(folder + "/" + name + ".class"));

@@ -111,7 +111,7 @@ final class AgentServer implements AutoCloseable {
       case Parent.SEND -> text(send(ip(words[0]), Integer.parseInt(words[1])));
       case Parent.CALLER -> Objects.toString(network.caller(Integer.parseInt(words[0])), "");
       case Parent.SENDER -> text(network.sender(Integer.parseInt(words[0])));
-      default -> throw new IOException("no such question: " + question);
+      default -> throw new IOException("the Java agent sent an unknown request: " + question);
     };
   }
 

@@ -182,7 +182,8 @@ final class CallSites {
     }
     byte[] instrumented = builder.make(types).getBytes();
     if (!unseen.isEmpty()) {
-      throw new IllegalStateException("its " + type + " does not call " + unseen.get(0).called());
+      throw new IllegalStateException(
+          "the JDK's class " + type + " does not call " + unseen.get(0).called());
     }
     System.arraycopy(
         original.locate(type).resolve(), VERSION, instrumented, VERSION, Integer.BYTES);

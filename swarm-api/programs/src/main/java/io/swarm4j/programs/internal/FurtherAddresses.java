@@ -42,7 +42,13 @@ final class FurtherAddresses {
         sockets.accept(
             new ServerSocket(port, 0, address.toInetAddress()), client -> carry(client, program));
       } catch (IOException taken) {
-        LOG.warn("task={} is not reached at {}:{}", network.hostName(), address, port, taken);
+        LOG.warn(
+            "task={} is unreachable at its additional address {}:{}, because the port cannot be"
+                + " opened there",
+            network.hostName(),
+            address,
+            port,
+            taken);
       }
     }
   }

@@ -80,7 +80,9 @@ final class Guard implements AutoCloseable {
               .start();
     } catch (IOException failure) {
       throw new UnavailableException(
-          "programs need /bin/sh, as Linux and macOS have it: " + failure.getMessage(), failure);
+          "programs need /bin/sh, which Linux and macOS provide, but it cannot be started: "
+              + failure.getMessage(),
+          failure);
     }
   }
 
@@ -112,7 +114,10 @@ final class Guard implements AutoCloseable {
         input.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
         input.flush();
       } catch (IOException gone) {
-        LOG.warn("programs would outlive this JVM: their guard pid={} has ended", shell.pid());
+        LOG.warn(
+            "the watchdog process pid={} has exited, so programs will keep running if this JVM is"
+                + " killed",
+            shell.pid());
         shell = null;
       }
     }

@@ -68,7 +68,8 @@ final class JavaCommand {
   static List<String> prepare(ProgramSpec program, Path folder, Path temporary) throws IOException {
     Path home = home(program);
     if (!Files.isExecutable(home.resolve("bin/java"))) {
-      throw ProgramTask.failure(home + " has no bin/java: name the folder of a JDK as Java home");
+      throw ProgramTask.failure(
+          home + " has no bin/java: set the program's Java home to the folder of a JDK");
     }
     List<String> options = new ArrayList<>();
     if (program.kind() == Kind.JAR) {
@@ -135,7 +136,7 @@ final class JavaCommand {
       Path place = jars ? Objects.requireNonNull(entry.getParent()) : entry;
       if (!Files.exists(place)) {
         throw ProgramTask.failure(
-            place + " of the class path does not exist: build it, or correct the path");
+            "the class path entry " + place + " does not exist: build it, or correct the path");
       }
       entries.addAll(jars ? jarsIn(place) : List.of(place));
     }

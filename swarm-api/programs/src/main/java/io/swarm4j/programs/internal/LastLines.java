@@ -74,7 +74,7 @@ final class LastLines {
   @Override
   public synchronized String toString() {
     return lines.isEmpty()
-        ? "it has printed nothing"
-        : "its last lines: " + String.join(" | ", List.copyOf(lines));
+        ? "the program has printed nothing"
+        : "the last lines of output were: " + String.join(" | ", List.copyOf(lines));
   }
 }

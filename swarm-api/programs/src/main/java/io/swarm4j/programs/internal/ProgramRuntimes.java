@@ -66,7 +66,11 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   @Override
   public Runtime create(NodeOptions node, Time time, Loop loop) {
     Check.of("Program")
-        .that(time instanceof RealTime, "time", "virtual", "real time: a process does not wait")
+        .that(
+            time instanceof RealTime,
+            "time",
+            "virtual",
+            "real time, because operating system processes cannot run on virtual time")
         .orThrow();
     Path root = root();
     Path folder = root.resolve("node-" + URLEncoder.encode(node.name(), StandardCharsets.UTF_8));
@@ -132,7 +136,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
       try {
         Folders.delete(temporary);
       } catch (IOException failure) {
-        LOG.warn("programs leave files in {}", temporary, failure);
+        LOG.warn("the programs' temporary folder {} could not be deleted", temporary, failure);
       }
     }
   }

@@ -57,10 +57,11 @@ final class ProgramTask implements TaskExtension {
   static final int CLASS_FILE_OFFSET = 44;
 
   private static final String TELL_ADDRESS =
-      "have it listen on ${address} and ${port}, since tasks share this machine";
+      "configure the program to listen on ${address} and ${port}, since tasks share this machine";
 
   private static final String DAEMON =
-      "the program has gone into the background, but a task ends with its first process: keep it in the foreground";
+      "the program has gone into the background, but a task ends with its first process: keep it in"
+          + " the foreground";
 
   /**
    * How long a declared port may stay closed before the task's status shows the program's last
@@ -288,7 +289,8 @@ final class ProgramTask implements TaskExtension {
       try {
         env.put(Settings.VARIABLE, agent.open());
       } catch (IOException failure) {
-        throw failure("the Java agent needs a port of 127.0.0.1: " + failure.getMessage());
+        throw failure(
+            "a port for the Java agent cannot be opened on 127.0.0.1: " + failure.getMessage());
       }
     }
     if (invocation.isJava()) {
@@ -383,7 +385,8 @@ final class ProgramTask implements TaskExtension {
     nextReport = time.now().plus(patience);
     List<Integer> others = network.ports();
     String text =
-        (others.isEmpty() ? "" : "it has opened " + others + ", and ") + redact("" + lastLines);
+        (others.isEmpty() ? "" : "the program has opened the ports " + others + ", and ")
+            + redact("" + lastLines);
     // Report only changes, because each report is a write to the cluster state.
     if (!text.equals(reported)) {
       reported = text;
@@ -420,7 +423,10 @@ final class ProgramTask implements TaskExtension {
     }
     String lines = lastLines.toString();
     String known = daemon ? DAEMON : cause(lines, early);
-    String cause = known.isEmpty() && exit.code() == 0 ? "the program has ended at once" : known;
+    String cause =
+        known.isEmpty() && exit.code() == 0
+            ? "the program exited right after it started, although it is meant to keep running"
+            : known;
     String text = (cause.isEmpty() ? "" : cause + "; ") + redact(lines);
     return exit.code() == 0
         ? new Exit(0, false, text, new Reason.StartFailed(cause))
@@ -439,17 +445,18 @@ final class ProgramTask implements TaskExtension {
           + (Integer.parseInt(newer.group(2)) - CLASS_FILE_OFFSET)
           + ": name a newer JDK with Program.withJavaHome";
     } else if (lines.contains(Premain.FAILURE)) {
-      return "the program does not run without the Java agent";
+      return "the program cannot run, because the Java agent could not attach";
     } else if (invocation.isJava() && lines.contains("Could not find or load main class")) {
       return "the program's main class is not on its class path: correct the name, or build it";
     } else if (early
         && lines.toLowerCase(Locale.ROOT).matches("(?s).*(already in use|eaddrinuse).*")) {
       return !invocation.isJava()
-          ? "the program's port is taken, as it is for a program that binds the wildcard address: "
+          ? "the program's port is taken, which happens if the program binds the wildcard address: "
               + TELL_ADDRESS
-          : "the program's port is taken: end the program of this machine that listens on it";
+          : "the program's port is taken: stop the other program on this machine that listens on"
+              + " the port";
     }
-    return early ? "the program has ended before it listened" : "";
+    return early ? "the program exited before it listened on a declared port" : "";
   }
 
   @Override

@@ -62,7 +62,7 @@ final class ShortPaths implements AutoCloseable {
     try {
       Folders.delete(path);
     } catch (IOException failure) {
-      LOG.warn("programs leave {} behind", path, failure);
+      LOG.warn("the temporary path {} could not be deleted", path, failure);
     }
   }
 }

@@ -172,7 +172,10 @@ final class TaskNetwork {
           .distinct()
           .toList();
     } catch (UnavailableException silent) {
-      throw new UnknownHostException(name + ": no manager can be asked: " + silent.getMessage());
+      throw new UnknownHostException(
+          name
+              + ": the name cannot be resolved, because no manager is reachable: "
+              + silent.getMessage());
     }
   }
 

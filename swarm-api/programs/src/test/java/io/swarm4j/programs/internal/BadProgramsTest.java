@@ -115,13 +115,13 @@ class BadProgramsTest {
           damaged  | text.jar cannot be read as a jar
           library  | lib.jar has no main class: add Main-Class to its manifest
           newer    | the program needs Java 80, but runs on Java
-          misspelt | main class is not on its class path: correct the name, or build it; its last lines: Error: Could not find or load main class shop.Mian
-          unbuilt  | classes of the class path does not exist
-          crash    | non-zero exit (3): the program has ended before it listened; its last lines: no database
-          usage    | the program has ended before it listened; its last lines: usage: serve
+          misspelt | main class is not on its class path: correct the name, or build it; the last lines of output were: Error: Could not find or load main class shop.Mian
+          unbuilt  | classes does not exist: build it, or correct the path
+          crash    | non-zero exit (3): the program exited before it listened on a declared port; the last lines of output were: no database
+          usage    | the program exited before it listened on a declared port; the last lines of output were: usage: serve
           nojdk    | has no bin/java
-          oldjdk   | jdk8: it needs Java 17 or later
-          option   | its last lines: Unrecognized VM option 'Nonsense'
+          oldjdk   | jdk8: the agent needs Java 17 or later
+          option   | the last lines of output were: Unrecognized VM option 'Nonsense'
           unknown  | no such command: no-such-program
           """)
   void aProgramThatFailsSaysWhy(String image, String sentence) {
@@ -139,7 +139,8 @@ class BadProgramsTest {
         .isTrue();
     assertThat(
             swarm.services().await("brief", Duration.ofMillis(1), Duration.ofMinutes(1)).toString())
-        .contains("the program has ended at once; its last lines: nothing to do");
+        .contains(
+            "the program exited right after it started, although it is meant to keep running; the last lines of output were: nothing to do");
     swarm.services().remove("brief");
   }
 
@@ -175,8 +176,8 @@ class BadProgramsTest {
   @Test
   void aProgramThatNeverListensShowsItsLastLinesWithoutSecrets() {
     assertThat(outcome("deaf", "7099", task -> task.status().err().contains("[7100]")))
-        .contains("it does not listen on port 7099: it has opened [7100]")
-        .contains("its last lines: starting with password")
+        .contains("it does not listen on port 7099: the program has opened the ports [7100]")
+        .contains("the last lines of output were: starting with password")
         .doesNotContain("Zq81xTw4");
     assertThat(swarm.services().tasks("deaf_app").get(0).status().err()).doesNotContain("Zq81xTw4");
   }
@@ -190,6 +191,6 @@ class BadProgramsTest {
     }
 
     assertThat(outcome("wildcard", "" + port, BadProgramsTest::hasFailed))
-        .contains("wildcard address: have it listen on ${address} and ${port}");
+        .contains("wildcard address: configure the program to listen on ${address} and ${port}");
   }
 }

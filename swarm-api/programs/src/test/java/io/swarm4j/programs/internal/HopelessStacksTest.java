@@ -59,7 +59,10 @@ class HopelessStacksTest {
 
       assertThat(outcome.toString())
           .contains("add a stand-in, or leave the service out")
-          .contains("no such image: console", "gone into the background", "last lines: forking")
+          .contains(
+              "no such image: console",
+              "gone into the background",
+              "last lines of output were: forking")
           .contains("table payments_2024 is missing for (hidden", "it depends on s_payments")
           .contains(taken.getLocalPort() + " does not answer", "its health check says: NO PONG");
     }
