@@ -89,7 +89,7 @@ class JobsTest {
         .isInstanceOfSatisfying(
             Convergence.JobFailed.class,
             failed -> {
-              assertThat(failed.run().message()).isEqualTo("0 completed, 1 failed for good");
+              assertThat(failed.run().message()).isEqualTo("0 completed, 1 failed permanently");
               assertThat(failed.problems().get(0).text()).contains("non-zero exit (3)");
             });
   }

@@ -161,8 +161,8 @@ class UpdatesOnNodesTest extends Payroll {
     assertThat(sim.running("pay")).isEqualTo(before);
     assertThat(status().message())
         .isEqualTo(
-            "update in progress, waits: no active node that its placement allows has what the new"
-                + " spec reserves");
+            "update in progress, waits: no active node that satisfies the placement has the"
+                + " resources that the new spec reserves");
     services.update("pay", spec -> reserving(spec, Resources.of(0.5, 0)));
     sim.converged("pay");
     assertThat(sim.running("pay")).hasSize(3).doesNotContainAnyElementsOf(before);
@@ -212,8 +212,8 @@ class UpdatesOnNodesTest extends Payroll {
 
     assertThat(status().message())
         .isEqualTo(
-            "update in progress, stop-first, because the old task of each node holds the ports of"
-                + " its node");
+            "update in progress, stop-first, because the old task on each node occupies the host"
+                + " ports that the new task needs");
     sim.converged("pay");
     assertThat(on("payroll:2")).isEqualTo(5);
     ServiceSpec full = ServiceSpec.of("full", "payroll:1").withReplicas(5);

@@ -65,7 +65,8 @@ final class FormerTiming {
       if (former.recovered()) {
         recovered = true;
         LOG.info(
-            "the state was recovered: no fenced task starts for {} s, until lost leases have expired",
+            "the state of the swarm was recovered; no fenced task starts for {} s, until the leases"
+                + " of all tasks that the recovered state may lack have expired",
             former.remaining().plus(longestLostLease(tx)).toSeconds());
       }
       lastFor(former.remaining());

@@ -142,7 +142,7 @@ final class NodeLiveness {
    */
   void leaseExpired(NodeId id) {
     silence.cancel(id);
-    sessions.refuse(id, SILENT, new ToNode.Refused("its lease has expired"));
+    sessions.refuse(id, SILENT, new ToNode.Refused("the lease of this node has expired"));
     write(tx -> markExpired(tx, id));
   }
 
@@ -356,7 +356,7 @@ final class NodeLiveness {
           && change.after() instanceof Cluster after
           && before.spec().failover() == null
           && after.spec().failover() != null) {
-        String why = "the swarm has got a failover time";
+        String why = "a failover time was set for the swarm, so all nodes must register again";
         for (NodeId node : sessions.nodes()) {
           sessions.refuse(node, why, new ToNode.Refused(why));
           forgetRegistrations(node);

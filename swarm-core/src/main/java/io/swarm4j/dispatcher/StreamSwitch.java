@@ -52,14 +52,14 @@ final class StreamSwitch implements NodeStreams {
     Listener listener = new Listener(receiver);
     Session session = sessions.get(node);
     if (session == null) {
-      listener.handle(end("node " + node + " is not available: it has no session"));
+      listener.handle(end("node " + node + " is not available: it is not connected to the leader"));
       return part -> {};
     }
     long id = lastStream.incrementAndGet();
     session.streams.put(id, listener);
     send(session, id, new ToTask.Open(request, credit));
     if (sessions.get(node) != session) {
-      cutOff(session, id, "its session has ended");
+      cutOff(session, id, "its connection to the leader was closed");
     }
     return part -> {
       if (part instanceof ToTask.Cancel ? cancel(session, id) : session.streams.containsKey(id)) {

@@ -51,7 +51,10 @@ final class TaskConnections {
     Task task = store.view().task(request.task());
     if (task == null || !task.isDesiredAlive()) {
       closed.run();
-      receiver.accept(new FromTask.End(new Outcome.Failed(Cause.REFUSED, "it is being stopped")));
+      receiver.accept(
+          new FromTask.End(
+              new Outcome.Failed(
+                  Cause.REFUSED, "the task is being stopped and accepts no new connections")));
       return part -> {};
     }
     NodeStreams.Stream stream =

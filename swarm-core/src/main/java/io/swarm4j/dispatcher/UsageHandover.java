@@ -82,7 +82,8 @@ final class UsageHandover {
               } else {
                 done.completeExceptionally(
                     new UnavailableException(
-                        "the new leader has not heard from the other managers yet; try again"));
+                        "usage cannot be reported until a majority of the managers has registered"
+                            + " with the new leader; try again"));
               }
             });
   }

@@ -153,7 +153,7 @@ final class UsageSurvey {
       }
       List<TaskId> silent = new ArrayList<>(asked.getOrDefault(node.id(), List.of()));
       silent.retainAll(Set.copyOf(measured.silent()));
-      answered(node, "got no figures from its runtime in time", silent);
+      answered(node, "did not receive usage data from its runtime in time", silent);
     } else if (part instanceof FromTask.End end && end.outcome() instanceof Outcome.Failed) {
       if (waiting.contains(node.id()) && MonotonicTime.now(loop).isBefore(awaitNodesUntil)) {
         loop.schedule(RETRY, () -> ask(node));

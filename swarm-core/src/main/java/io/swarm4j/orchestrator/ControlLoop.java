@@ -317,10 +317,14 @@ public final class ControlLoop implements AutoCloseable {
 
   private void abandon(List<Outcome> taken, Throwable fault) {
     LOG.error(
-        "a turn of the control loop failed; its writes are dropped and all components start afresh",
+        "an iteration of the control loop failed; its writes are discarded, and all reconcilers"
+            + " restart from the committed state",
         fault);
     SwarmException report =
-        new UnavailableException("the engine failed to follow up on the request", fault);
+        new UnavailableException(
+            "the request was not applied, because the leader's control loop failed while processing"
+                + " it; try again, and see the leader's log for the cause",
+            fault);
     taken.forEach(outcome -> outcome.fail(report));
     endAll();
     suspended = true;

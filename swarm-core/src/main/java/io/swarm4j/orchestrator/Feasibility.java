@@ -35,7 +35,8 @@ final class Feasibility {
       if (task.isDesiredAlive() && task.state() == TaskState.RUNNING) {
         return allowed(tx, service.spec()).findAny().isEmpty()
             ? "no active node satisfies the placement of the new spec"
-            : "no active node that its placement allows has what the new spec reserves";
+            : "no active node that satisfies the placement has the resources that the new spec"
+                + " reserves";
       }
     }
     return "";
@@ -54,9 +55,14 @@ final class Feasibility {
     if (spec.mode() instanceof ServiceMode.Replicated mode) {
       int perNode = hostPorts ? 1 : spec.task().placement().maxReplicasPerNode();
       boolean full = perNode > 0 && eligible(tx, spec) * perNode <= mode.replicas();
-      return full ? "its nodes have no room for one more task each than it wants" : "";
+      return full
+          ? "the service's host ports or its limit of replicas per node leave no node for an"
+              + " additional task"
+          : "";
     }
-    return hostPorts ? "the old task of each node holds the ports of its node" : "";
+    return hostPorts
+        ? "the old task on each node occupies the host ports that the new task needs"
+        : "";
   }
 
   private static long eligible(Transaction tx, ServiceSpec spec) {

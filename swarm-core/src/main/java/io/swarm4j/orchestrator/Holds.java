@@ -112,7 +112,9 @@ final class Holds {
             ? "its update policy has no job, canaries or approval; set one, then update the service"
             : status == null
                 ? "update the service first"
-                : "its last roll-out says \"" + status.message() + "\"; update it, or roll it back";
+                : "the status of its last roll-out is \""
+                    + status.message()
+                    + "\"; update the service, or roll it back";
     throw new ConflictException(
         "service " + service.name() + " holds no release to " + verb + ": " + why);
   }

@@ -236,11 +236,12 @@ public final class JobScheduler implements Reconciler {
     }
     boolean queues = schedule.concurrency() == Concurrency.QUEUE;
     if (onTime && !queues) {
-      return JobWrites.skip(tx, service, due, "another run has not ended");
+      return JobWrites.skip(tx, service, due, "another run of the job was still active");
     }
     JobStatus status = JobWrites.status(tx, service);
     if (queues && status.waiting().size() >= MAX_MISSED) {
-      return JobWrites.skip(tx, service, due, MAX_MISSED + " earlier runs wait for their turn");
+      return JobWrites.skip(
+          tx, service, due, MAX_MISSED + " earlier runs were already queued, which is the maximum");
     }
     List<Instant> waiting = new ArrayList<>(status.waiting());
     waiting.add(due);
@@ -270,7 +271,11 @@ public final class JobScheduler implements Reconciler {
     if (deadline != null
         && ClockSteps.remaining(control, run.startedAt(), deadline).compareTo(Duration.ZERO) <= 0) {
       JobWrites.end(
-          tx, service, run, JobRun.State.TIMED_OUT, "not done within its deadline of " + deadline);
+          tx,
+          service,
+          run,
+          JobRun.State.TIMED_OUT,
+          "the run did not finish within its deadline of " + deadline);
     } else {
       check(tx, service);
     }

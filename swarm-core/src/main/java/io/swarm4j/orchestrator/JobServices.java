@@ -83,7 +83,7 @@ final class JobServices {
     boolean keepsEnded = service.spec().mode() instanceof ServiceMode.ReplicatedJob;
     for (Task task : tx.tasksOf(service.id())) {
       if (!keepsEnded || !task.state().isTerminal()) {
-        TaskWrites.remove(tx, task, "belongs to an earlier run");
+        TaskWrites.remove(tx, task, "the task belongs to an earlier run of the job");
       }
     }
     return JobWrites.start(tx, noticed, null, Map.of());
@@ -277,7 +277,7 @@ final class JobServices {
     String text =
         all
             ? slots.complete + " completed"
-            : slots.complete + " completed, " + slots.failed + " failed for good";
+            : slots.complete + " completed, " + slots.failed + " failed permanently";
     return JobWrites.end(
         tx, service, run, all ? JobRun.State.COMPLETED : JobRun.State.FAILED, text);
   }

@@ -133,7 +133,7 @@ public final class JobWrites {
     if (!forgotten.isEmpty()) {
       for (Task task : tx.tasksOf(service.id())) {
         if (forgotten.contains(task.iteration())) {
-          TaskWrites.remove(tx, task, "its run is no longer kept");
+          TaskWrites.remove(tx, task, "the task's run was removed from the history of the job");
         }
       }
     }

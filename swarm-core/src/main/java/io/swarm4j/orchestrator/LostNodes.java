@@ -133,20 +133,25 @@ final class LostNodes {
     }
     DisconnectPolicy policy = service.spec().disconnect();
     if (policy instanceof DisconnectPolicy.Keep) {
-      note(tx, task, node, "the task is kept for its return");
+      note(tx, task, node, "the task is kept until the node returns");
       return false;
     }
     if (policy instanceof DisconnectPolicy.ReplaceAfter later) {
       Instant due = ClockSteps.adjust(control, node.status().since()).plus(later.after());
       if (tx.now().isBefore(due)) {
-        note(tx, task, node, "the task is replaced at " + due);
+        note(tx, task, node, "the task will be replaced at " + due);
         recheck(new Due(id, due));
         return false;
       }
     }
     if (isCrowded(tx)) {
       crowded.add(id);
-      note(tx, task, node, "the task waits for others that are on the move");
+      note(
+          tx,
+          task,
+          node,
+          "the replacement of the task is delayed, because the swarm's storm limit allows no more"
+              + " simultaneous replacements");
       return false;
     }
     return true;
@@ -227,7 +232,11 @@ final class LostNodes {
     moves(tx, node, standIn);
     Node from = tx.node(node);
     if (from != null) {
-      note(tx, task, from, "task " + standIn.id() + " stands in until it returns");
+      note(
+          tx,
+          task,
+          from,
+          "task " + standIn.id() + " runs as a temporary replacement until the node returns");
     }
   }
 

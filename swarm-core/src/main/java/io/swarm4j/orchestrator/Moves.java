@@ -157,8 +157,11 @@ final class Moves {
     String why =
         tx.nameOf(successor)
             + " could not move in time: "
-            + (err.isEmpty() ? "it was not ready, or its service may miss no more tasks" : err);
-    TaskWrites.remove(tx, successor, "it could not take over in time");
+            + (err.isEmpty()
+                ? "the new task was not ready, or its service already lacks as many tasks as"
+                    + " swarm4j.moves.max-missing allows"
+                : err);
+    TaskWrites.remove(tx, successor, "the task could not take over from its predecessor in time");
     Rebalancing present = tx.cluster().rebalancing();
     if (present != null && present.isUnderWay()) {
       tx.put(tx.cluster().withRebalancing(present.ended(tx.now(), why)));
@@ -197,7 +200,11 @@ final class Moves {
       Takeovers.successors(tx, task).stream()
           .filter(next -> !Takeovers.isMove(next))
           .forEach(
-              next -> TaskWrites.remove(tx, next, "the update is paused, and the node leaves"));
+              next ->
+                  TaskWrites.remove(
+                      tx,
+                      next,
+                      "the update is paused, and the task's predecessor must leave its node"));
     }
     if (mayBegin(tx, task)) {
       leaving
@@ -255,7 +262,8 @@ final class Moves {
             ended(tx, task, takeover);
           } else if (takeover.cause() == Cause.REBALANCE
               && task.status().reason() instanceof Reason.NoSuitableNode) {
-            TaskWrites.remove(tx, task, "its node has no room any more");
+            TaskWrites.remove(
+                tx, task, "the node that was chosen for the task no longer has room for it");
           }
         }
       } else if (change.before() instanceof Node && change.after() instanceof Node after) {
@@ -346,7 +354,8 @@ final class Moves {
       for (Task successor : Takeovers.movesOf(tx, task)) {
         Takeover takeover = successor.takeover();
         if (takeover != null && !isCalledFor(tx, service, task, takeover.cause())) {
-          TaskWrites.remove(tx, successor, "the task before it may stay");
+          TaskWrites.remove(
+              tx, successor, "the task's predecessor no longer has to leave its node");
         }
       }
     }

@@ -120,7 +120,8 @@ final class Releases {
           && !Takeovers.isMove(task)
           && !task.status().isServing()
           && !Takeovers.predecessors(tx, task).isEmpty()) {
-        TaskWrites.remove(tx, task, "a later release is held");
+        TaskWrites.remove(
+            tx, task, "the task belongs to a roll-out that a newer, held release has superseded");
       }
     }
   }

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedServices {
   private static final Reason ENDED = new Reason.Stopped("ended");
   private static final Reason ONE_TOO_MANY =
-      new Reason.Stopped("another task of its slot, which was unreachable, is back");
+      new Reason.Stopped(
+          "an unreachable task of the same slot has become reachable again, and only one task may"
+              + " run in a slot");
 
   private final RestartSupervisor restarts;
   private final LostNodes lost;

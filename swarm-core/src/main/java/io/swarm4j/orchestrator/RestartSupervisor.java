@@ -252,7 +252,13 @@ public final class RestartSupervisor implements Reconciler {
       return;
     }
     if (isFinal(tx, service, old)) {
-      moves.forEach(task -> TaskWrites.remove(tx, task, "the task before it was the last"));
+      moves.forEach(
+          task ->
+              TaskWrites.remove(
+                  tx,
+                  task,
+                  "the task's predecessor has ended, and the restart policy allows no further"
+                      + " task"));
     } else if (old.specVersion() == service.specVersion()) {
       histories
           .of(service.id(), old.slot(), service.specVersion(), old.iteration())

@@ -100,7 +100,11 @@ public final class RoleChanges implements Reconciler {
               if (failure == null) {
                 asked.after(Duration.ZERO, tx -> demote(tx, id));
               } else {
-                LOG.warn("manager {} stays for now: {}", id, failure.getMessage());
+                LOG.warn(
+                    "manager {} could not be removed from the Raft group, so its demotion will be"
+                        + " retried: {}",
+                    id,
+                    failure.getMessage());
                 asked.after(RETRY, tx -> again(tx, id));
               }
             });

@@ -265,7 +265,7 @@ final class Rollout {
     if (isProven(tx, present) || tx.tasksOf(service).stream().anyMatch(Task::isDesiredAlive)) {
       step(tx);
     } else {
-      fail(tx, "failure of all its tasks before any has run");
+      fail(tx, "failure of all new tasks before any of them had run");
     }
   }
 
@@ -473,7 +473,8 @@ final class Rollout {
     Task later = null;
     // The successor of a move is kept, so that the move's timeout continues to run.
     if (!Takeovers.isMove(next)) {
-      TaskWrites.remove(tx, next, "there was no place beside its predecessor");
+      TaskWrites.remove(
+          tx, next, "no node could take the task while its predecessor was still running");
       later =
           isInPlace(next) ? null : beginInPlace(tx, present, new PlacementCheck(tx, present), old);
     }

@@ -166,7 +166,8 @@ public final class ServiceWrites {
       throw new ConflictException(
           "service "
               + service.name()
-              + " holds its first release, and has none to return to; remove or update the service");
+              + " holds its first release, so there is no earlier release to return to; remove or"
+              + " update the service");
     }
     return rollbackFailed(tx, service, Holds.ABORTED + " on request");
   }
@@ -385,7 +386,7 @@ public final class ServiceWrites {
               + service.specVersion()
               + " and keeps "
               + (service.history().isEmpty()
-                  ? "no earlier one"
+                  ? "no earlier version"
                   : service.history().stream().map(Service.SpecRevision::version).toList()));
     }
     return spec;

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * records are created from the existing tasks.
  */
 final class VolumeKeeper implements Reconciler {
-  private static final Reason UNBOUND = new Reason.Stopped("it no longer needs that node's volume");
+  private static final Reason UNBOUND =
+      new Reason.Stopped("the task was bound to a node whose volume it no longer needs");
 
   private final RestartSupervisor restarts;
 

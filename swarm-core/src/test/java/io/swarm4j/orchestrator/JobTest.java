@@ -127,7 +127,7 @@ class JobTest {
 
     assertThat(swarm.slot(id, 0)).hasSize(3).allMatch(task -> task.state() == TaskState.FAILED);
     assertThat(states(id)).containsExactly(JobRun.State.FAILED);
-    assertThat(runs(id).get(0).message()).isEqualTo("1 completed, 1 failed for good");
+    assertThat(runs(id).get(0).message()).isEqualTo("1 completed, 1 failed permanently");
   }
 
   @Test

@@ -82,7 +82,7 @@ class PartitionTest {
     assertThat(kept.status().reason()).isInstanceOf(Reason.NodeLost.class);
     assertThat(((Reason.NodeLost) kept.status().reason()).detail())
         .contains("is down since")
-        .contains("the task is kept for its return");
+        .contains("the task is kept until the node returns");
     assertThat(kept.status().isReady()).as("gets no traffic").isFalse();
 
     swarm.cut(lost.nodeId(), false);
@@ -139,7 +139,7 @@ class PartitionTest {
     swarm.pass(Duration.ofMinutes(9));
     assertThat(swarm.slot(web, 1)).hasSize(1);
     assertThat(swarm.view().task(lost.id()).status().reason().toString())
-        .contains("the task is replaced at");
+        .contains("the task will be replaced at");
 
     swarm.closeLeader();
     swarm.pass(Duration.ofSeconds(30));

@@ -167,7 +167,8 @@ final class Extensions {
   private void report(String kind, String name, Throwable fault) {
     if (faults.put(name, fault.toString()) == null) {
       LOG.warn(
-          "{} {} failed; nodes for which it fails get no tasks. Further failures of it are not logged",
+          "the placement {} {} threw an exception; nodes for which it throws are rejected, and its"
+              + " further exceptions are not logged",
           kind,
           name,
           fault);

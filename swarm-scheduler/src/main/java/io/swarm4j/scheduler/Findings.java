@@ -86,7 +86,8 @@ final class Findings {
                   "lacks a plugin that the service uses",
                   30,
                   Subject.SWARM,
-                  "install the plugins of its volumes, networks and log on " + HOST));
+                  "install the plugins for the service's volume, network and log drivers on "
+                      + HOST));
     }
     for (Condition condition : conditions) {
       condition.on(node).ifPresent(this::add);
@@ -291,10 +292,10 @@ final class Findings {
             .collect(Collectors.joining(", "));
     return new Finding(
         Checks.HOST_PORT,
-        "another task has port " + ports,
+        "another task already uses host port " + ports,
         25,
         Subject.SPEC,
-        "publish another port than " + ports);
+        "publish a port other than " + ports);
   }
 
   /**

@@ -136,7 +136,7 @@ abstract class Rule {
               "no task of " + service + " on " + there.place(slot),
               20,
               Subject.SPEC,
-              "make near " + service + " a wish, with a weight");
+              "add a weight to the rule 'near " + service + "' to make it a preference");
     }
 
     @Override
@@ -185,7 +185,7 @@ abstract class Rule {
           "a task of " + service + " is on " + there.place(slot),
           20,
           Subject.SPEC,
-          "make apart " + service + " a wish, with a weight");
+          "add a weight to the rule 'apart " + service + "' to make it a preference");
     }
 
     @Override
@@ -306,9 +306,9 @@ abstract class Rule {
               place
                   + " has "
                   + Texts.tasks(there)
-                  + ", the place with the fewest has "
+                  + ", the value with the fewest tasks has "
                   + least()
-                  + ", and the largest skew is "
+                  + ", and the maximum skew is "
                   + limit.maxSkew(),
               14,
               Subject.SPEC,

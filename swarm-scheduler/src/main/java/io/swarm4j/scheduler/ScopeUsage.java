@@ -140,7 +140,8 @@ final class ScopeUsage {
       if (growth > 0 && sum(account.ofSlots, growth) > account.quota) {
         return reason(
             account,
-            "has no room for it; scale down or remove other services, or have the quota raised");
+            "has no room for this task; scale down or remove other services, or have the quota"
+                + " raised");
       }
       // A scope whose quota was lowered below its usage can still replace its tasks, one at a time.
       boolean isOnlyReplacement = !extra && growth == 0 && !isChanging;
@@ -150,7 +151,8 @@ final class ScopeUsage {
           && !isOnlyReplacement) {
         return reason(
             account,
-            "and as much again for updates are in use; it waits for tasks that are replaced to end, or for held releases");
+            "and the equal allowance for updates are both used up; the task waits until replaced"
+                + " tasks have stopped, or held releases are promoted or aborted");
       }
     }
     return null;

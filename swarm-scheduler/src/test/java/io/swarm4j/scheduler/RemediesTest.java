@@ -110,6 +110,6 @@ class RemediesTest {
     assertThat(remedies(near)).containsExactly("run a task of db");
 
     Service port = world.run(Specs.hostPort("port", 8080), 2);
-    assertThat(remedies(port)).containsExactly("publish another port than 8080");
+    assertThat(remedies(port)).containsExactly("publish a port other than 8080");
   }
 }

@@ -160,7 +160,11 @@ class ClusterTest {
     List<String> others = new ArrayList<>(cluster.addresses);
     others.set(1, "127.0.0.1:1");
     try (SwarmNode odd = cluster.start(cluster.builder(2).members(others))) {
-      awaitTrouble(first, third + " has the members", "127.0.0.1:1,", cluster.addresses.toString());
+      awaitTrouble(
+          first,
+          third + " is configured with the members",
+          "127.0.0.1:1,",
+          cluster.addresses.toString());
       assertThat(odd.isMember()).isFalse();
     }
     assertThat(first.identity()).isEmpty();

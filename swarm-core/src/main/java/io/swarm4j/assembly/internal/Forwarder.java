@@ -456,18 +456,18 @@ public final class Forwarder implements AutoCloseable {
 
   private static UnavailableException contended(int tries) {
     return new UnavailableException(
-        "others changed the swarm too often within "
+        "the change could not be committed within "
             + RequestContext.TIMEOUT.toSeconds()
-            + " s for this change to succeed, which was tried "
+            + " s, because it conflicted with concurrent changes in all "
             + tries
-            + " times; try again, or use the manager that leads");
+            + " attempts; try again, or send the request to the leader");
   }
 
   private static UnavailableException lagging() {
     return new UnavailableException(
         "this manager has not caught up with the leader within "
             + RequestContext.TIMEOUT.toSeconds()
-            + " s");
+            + " s; try again, or send the request to the leader");
   }
 
   /**

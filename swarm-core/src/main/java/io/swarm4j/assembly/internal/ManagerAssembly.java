@@ -194,7 +194,7 @@ public final class ManagerAssembly implements AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stuck) {
-      throw new SwarmException("a manager did not end in time", stuck);
+      throw new SwarmException("a manager did not shut down in time", stuck);
     } finally {
       manager.loop().close();
       if (packer != null) {

@@ -129,7 +129,8 @@ public final class ReadBarrier implements AutoCloseable {
   }
 
   private static UnavailableException gone() {
-    return new UnavailableException("this node is no longer a manager; ask one that is");
+    return new UnavailableException(
+        "this node is no longer a manager; send the request to a manager");
   }
 
   /**

@@ -299,7 +299,7 @@ public final class Formation {
     }
     peer.asking = false;
     peer.answer = early ? null : answer;
-    peer.silence = early ? "it is starting" : reason(failed);
+    peer.silence = early ? "that member is still starting" : reason(failed);
     peer.deadEnds++;
     decide();
   }
@@ -324,7 +324,7 @@ public final class Formation {
     if (own.phase() == Phase.EMPTY) {
       enter(survey);
     } else if (survey.isReplaced()) {
-      act(() -> member.discard("another member has taken its place in swarm " + own.swarm()));
+      act(() -> member.discard("another member has replaced this member in swarm " + own.swarm()));
     } else if (own.activity() == Activity.STOPPED) {
       if (own.phase() == Phase.FORMING || survey.mayResume()) {
         act(member::resume);
@@ -333,7 +333,13 @@ public final class Formation {
       if (member.seesAllMembers() || survey.isFormed(own.swarm())) {
         act(member::confirm);
       } else if (deadEnd && peers.values().stream().allMatch(p -> p.deadEnds >= CONFIRMATIONS)) {
-        act(() -> member.discard("swarm " + own.swarm() + " cannot become complete"));
+        act(
+            () ->
+                member.discard(
+                    "swarm "
+                        + own.swarm()
+                        + " cannot finish forming, because fewer than a majority of the members"
+                        + " have its data"));
       }
     }
   }

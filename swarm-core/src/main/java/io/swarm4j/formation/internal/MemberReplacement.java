@@ -69,7 +69,12 @@ public final class MemberReplacement {
         managers.stream().filter(node -> address(node).equals(address)).findFirst();
     if (former.isPresent() && isReachable(former.get())) {
       throw new UnavailableException(
-          "node " + former.get().hostname() + " at " + address + " still counts as reachable");
+          "node "
+              + former.get().hostname()
+              + " at "
+              + address
+              + " is still considered reachable; this member can replace it once the leader has"
+              + " detected that it is gone");
     }
     if (former.isEmpty()
         && managers.size() >= members.size()
@@ -159,11 +164,11 @@ public final class MemberReplacement {
         .orElseThrow(
             () ->
                 new UnavailableException(
-                    "the cluster has its "
+                    "the cluster already has all its "
                         + members.size()
                         + " members, at "
                         + managers.stream().map(MemberReplacement::address).sorted().toList()
-                        + "; this one takes the place of the next that is down"));
+                        + "; this member can join as soon as one of them is down"));
   }
 
   /** Checks whether the swarm has a voting manager for each configured member. */

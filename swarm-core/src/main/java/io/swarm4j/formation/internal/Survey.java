@@ -115,11 +115,11 @@ record Survey(
           } else if (!hasOwnList(each)) {
             found.add(
                 address
-                    + " has the members "
+                    + " is configured with the members "
                     + each.members()
                     + ", but this member has "
                     + own.members()
-                    + ": configure the same on all");
+                    + "; configure the same list on all members");
           }
           if (each.holdsState() && !each.swarm().equals(swarm)) {
             found.add(
@@ -131,7 +131,8 @@ record Survey(
                     + address
                     + " is of swarm "
                     + each.swarm()
-                    + ": start the one that is wrong with its own or an empty directory");
+                    + "; restart the member that has the wrong directory, with its own data"
+                    + " directory or an empty one");
           }
         });
     return found;
@@ -153,13 +154,14 @@ record Survey(
         .filter(other -> other.getValue().size() >= own.members().majority())
         .map(
             other ->
-                "there is a second swarm: this member is of "
+                "there is a second swarm: this member belongs to swarm "
                     + own.swarm()
-                    + ", but "
+                    + ", but the members at "
                     + other.getValue()
-                    + " run "
+                    + " run swarm "
                     + other.getKey()
-                    + ". Stop the members of one, and configure the cluster id of the other")
+                    + "; stop the members of the unwanted swarm, and configure the id of the"
+                    + " remaining swarm as the cluster id")
         .findFirst();
   }
 
@@ -187,7 +189,7 @@ record Survey(
       found.add(
           "this member is at none of the addresses "
               + answers.keySet()
-              + ": add it to the members, or correct where it listens");
+              + "; add its address to the list of members, or correct its listen address");
     }
     if (!required.isEmpty()
         && isComplete()
@@ -195,10 +197,10 @@ record Survey(
       found.add(
           "none of the members "
               + answers.keySet()
-              + " is of the configured cluster "
+              + " belongs to the configured cluster "
               + required
-              + ": let the addresses lead to one that is, or restore a backup; to found a new"
-              + " cluster, remove the cluster id from the configuration");
+              + "; point the addresses at a member of that cluster, or restore a backup; to create"
+              + " a new cluster, remove the cluster id from the configuration");
     }
     String lost = lostMajority();
     if (lost != null) {
@@ -221,9 +223,10 @@ record Survey(
             + swarm
             + " has no quorum, because "
             + String.join(" and ", without)
-            + " have none of its data: bring their directories back, or recover "
+            + " have none of its data; restore their data directories, or recover "
             + holder
-            + " with forceNewCluster; if its directory is not of this cluster, empty it";
+            + " with forceNewCluster; if the data directory of that member belongs to another"
+            + " cluster, empty the directory";
   }
 
   /** Checks whether all configured members, including the local member, have responded. */

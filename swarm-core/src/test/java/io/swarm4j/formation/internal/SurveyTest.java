@@ -65,7 +65,7 @@ class SurveyTest {
     required = "s";
     Survey allEmpty = survey(empty(1), empty(2), empty(3));
     assertThat(allEmpty.shallFound()).isFalse();
-    assertThat(allEmpty.obstacles().toString()).contains("is of the configured cluster s");
+    assertThat(allEmpty.obstacles().toString()).contains("belongs to the configured cluster s");
     for (Phase phase : List.of(FORMING, FORMED)) {
       assertThat(survey(empty(1), member(2, phase, "t", LEADING), empty(3)).leaderToJoin())
           .isNull();
@@ -82,7 +82,7 @@ class SurveyTest {
     Standing other = member(2, FORMED, "t", LEADING);
     assertThat(survey(own, other, empty(3)).secondSwarm()).isEmpty();
     assertThat(survey(own, other, member(3, FORMED, "t", FOLLOWING)).secondSwarm().orElseThrow())
-        .contains("is of s", "[b, c] run t");
+        .contains("belongs to swarm s", "[b, c] run swarm t");
   }
 
   @Test
