@@ -79,7 +79,7 @@ class MonitorApiTest {
 
     manager.close();
 
-    await(ofWorker, "/readyz", "503 this node has no session with the manager that leads");
+    await(ofWorker, "/readyz", "503 this node has no session with the leader");
     assertThat(text(ofWorker.get("/healthz"))).isEqualTo("200 ok");
   }
 

@@ -135,7 +135,7 @@ final class Plain {
           throw fault(TYPE, field.getValue(), shape.typeName());
         }
       } else if (!names.contains(name)) {
-        throw fault(name, field.getValue(), "the fields " + listed(names));
+        throw fault(name, field.getValue(), "one of the fields " + listed(names));
       }
     }
     @Nullable Object[] values = new Object[names.size()];
@@ -189,7 +189,7 @@ final class Plain {
   }
 
   private static Object readText(Class<?> type, Object plain) {
-    String text = expect(String.class, plain, "a text");
+    String text = expect(String.class, plain, "a string");
     try {
       return TextTypes.read(type, text);
     } catch (InvalidSpecException refused) {
@@ -204,7 +204,7 @@ final class Plain {
 
   private static Object readScalar(Class<?> type, Object plain) {
     if (type == String.class) {
-      return expect(String.class, plain, "a text");
+      return expect(String.class, plain, "a string");
     }
     if (type == boolean.class || type == Boolean.class) {
       return expect(Boolean.class, plain, "true or false");
@@ -216,7 +216,7 @@ final class Plain {
     boolean small = type == int.class || type == Integer.class;
     long whole = number.longValue();
     if (number.doubleValue() != whole || (small && (int) whole != whole)) {
-      throw fault("", plain, "a whole number" + (small ? " of 32 bits" : ""));
+      throw fault("", plain, "a whole number" + (small ? " that fits in 32 bits" : ""));
     }
     return small ? (Object) (int) whole : (Object) whole;
   }

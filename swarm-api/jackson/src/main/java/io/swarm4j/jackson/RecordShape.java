@@ -50,7 +50,10 @@ record RecordShape(
           type.getConstructor(parameters),
           oneOfSeveral ? type.getSimpleName() : null);
     } catch (NoSuchMethodException hidden) {
-      throw new SwarmException(type.getName() + " is not part of the API", hidden);
+      throw new SwarmException(
+          type.getName()
+              + " cannot be converted to or from JSON, because it is not part of the public API",
+          hidden);
     }
   }
 
@@ -79,9 +82,9 @@ record RecordShape(
       if (refused.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
-      throw new SwarmException("cannot make a " + constructor.getName(), refused);
+      throw new SwarmException("cannot create an instance of " + constructor.getName(), refused);
     } catch (ReflectiveOperationException impossible) {
-      throw new SwarmException("cannot make a " + constructor.getName(), impossible);
+      throw new SwarmException("cannot create an instance of " + constructor.getName(), impossible);
     }
   }
 }

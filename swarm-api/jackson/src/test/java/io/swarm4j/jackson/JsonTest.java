@@ -208,7 +208,7 @@ class JsonTest {
     assertRefused(
         mapper,
         "\"replicas\":3",
-        "replicas: '3' is invalid (expected: the fields name, labels, task");
+        "replicas: '3' is invalid (expected: one of the fields name, labels, task");
     assertRefused(
         mapper,
         "\"mode\":{\"type\":\"Replicated\",\"replicas\":\"many\"}",

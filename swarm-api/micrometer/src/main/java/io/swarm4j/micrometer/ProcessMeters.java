@@ -25,7 +25,7 @@ final class ProcessMeters {
     meters.gauge(
         "swarm.leader",
         Tags.empty(),
-        "1 where the manager of this process leads, else 0",
+        "1 if the manager in this process is the leader, otherwise 0",
         () -> counts().leading() ? 1 : 0);
     meters.time(
         "swarm.commits",
@@ -42,12 +42,12 @@ final class ProcessMeters {
     count(
         meters,
         "swarm.balancer.connections",
-        "Connections that clients have opened",
+        "Connections that clients have opened to the load balancer",
         c -> c.traffic().connections());
     meters.gauge(
         "swarm.balancer.connections.open",
         Tags.empty(),
-        "Connections that are open",
+        "Load balancer connections that are currently open",
         () -> counts().traffic().open());
     count(
         meters,

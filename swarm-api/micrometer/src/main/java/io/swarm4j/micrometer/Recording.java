@@ -139,7 +139,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     try {
       watch.close();
     } catch (Exception failed) {
-      throw new SwarmException("a watch on the swarm could not be ended", failed);
+      throw new SwarmException("the metrics could not close their watch on the swarm", failed);
     }
     meters.close();
   }

@@ -36,7 +36,8 @@ final class ServiceMeters implements AutoCloseable {
         meters.gauge(
             "swarm.tasks.wanted",
             Tags.of("service", name),
-            "Replicas that a service should have; for other modes, its tasks that have not ended",
+            "Desired replicas of a replicated service; for any other service, its tasks that have"
+                + " not ended",
             () -> wanted >= 0 ? wanted : sum(tasks, service)));
   }
 

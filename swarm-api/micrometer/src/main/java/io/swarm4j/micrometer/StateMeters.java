@@ -29,7 +29,7 @@ final class StateMeters {
         meters.gauge(
             "swarm.nodes",
             Tags.of("state", text(state), "role", text(role)),
-            "Nodes, by state; one that is ready has a session with the leader",
+            "Nodes, by state and role; a node is ready while it has a session with the leader",
             () -> nodes(state, role));
       }
     }

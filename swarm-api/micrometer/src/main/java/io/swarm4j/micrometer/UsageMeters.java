@@ -82,7 +82,7 @@ final class UsageMeters {
             prefix + ".cpu",
             tags,
             "seconds",
-            "CPU time of all tasks, the ended ones included",
+            "CPU time of all tasks, including tasks that have ended",
             this,
             self -> self.read(part).cpu().toMillis() / 1e3),
         meters.bytes(prefix + ".memory", tags, "Memory in use", () -> read(part).memoryBytes()),

@@ -153,8 +153,8 @@ class ClusterTest {
     String third = cluster.addresses.get(2);
 
     try (SwarmNode odd = cluster.start(cluster.builder(2).secret(NEXT_SECRET))) {
-      awaitTrouble(first, third + " (it has another secret");
-      awaitTrouble(odd, cluster.addresses.get(0) + " (it has another secret");
+      awaitTrouble(first, third + " (it has a different cluster secret");
+      awaitTrouble(odd, cluster.addresses.get(0) + " (it has a different cluster secret");
     }
 
     List<String> others = new ArrayList<>(cluster.addresses);

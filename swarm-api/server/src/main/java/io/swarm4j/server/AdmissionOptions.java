@@ -25,9 +25,10 @@ final class AdmissionOptions {
       defaultValue = "scopes",
       converter = ReachReader.class,
       description =
-          "Where services get only what keeps them inside their containers, the same on all"
-              + " managers: scopes (those of tenants), all (the default scope, too), or none"
-              + " (default: ${DEFAULT-VALUE}).")
+          "Selects the services to which the restricted profile applies. The profile rejects"
+              + " settings that reach outside a container, such as host mounts and privileged mode."
+              + " WHERE is scopes (the services of tenants), all (also the services of the default"
+              + " scope) or none. Use the same value on all managers (default: ${DEFAULT-VALUE}).")
   private Reach reach = Reach.SCOPES;
 
   @Option(
@@ -35,7 +36,9 @@ final class AdmissionOptions {
       paramLabel = "FIELD",
       split = "\\s*,\\s*",
       splitSynopsisLabel = ",",
-      description = "Fields that are open nevertheless, such as ServiceSpec.task.logDriver.")
+      description =
+          "Allows spec fields that the restricted profile would otherwise reject, such as"
+              + " ServiceSpec.task.logDriver.")
   private List<String> opened = List.of();
 
   /** Returns the admission hook for the selected profile, or empty if the profile is turned off. */
@@ -56,7 +59,7 @@ final class AdmissionOptions {
           return reach;
         }
       }
-      throw new TypeConversionException("'" + text + "' is none of scopes, all, none");
+      throw new TypeConversionException("'" + text + "' is not one of scopes, all, none");
     }
   }
 }

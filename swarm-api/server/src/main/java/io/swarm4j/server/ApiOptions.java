@@ -18,16 +18,16 @@ final class ApiOptions {
       paramLabel = "ADDR",
       converter = MonitorOptions.Reader.class,
       description =
-          "While this node is a manager, serves the Docker Engine API with TLS on an address such as"
-              + " 0.0.0.0:2376, to clients with a certificate from `swarm4j certificate issue`.")
+          "Serves the Docker Engine API over TLS on this address, such as 0.0.0.0:2376, while the"
+              + " node is a manager. Clients need a certificate from `swarm4j certificate issue`.")
   private @Nullable InetSocketAddress address;
 
   @Option(
       names = "--api-names",
       paramLabel = "NAME,...",
       description =
-          "Host names and addresses at which clients reach --api, beside this node's name and"
-              + " addresses.")
+          "Additional host names and addresses at which clients reach --api, such as the name of a"
+              + " load balancer. The node's own name and addresses are always included.")
   private String names = "";
 
   private List<String> names() {
@@ -41,7 +41,11 @@ final class ApiOptions {
   void check() {
     Check check =
         Check.of("options")
-            .that(address != null || names().isEmpty(), "--api-names", names, "none without --api")
+            .that(
+                address != null || names().isEmpty(),
+                "--api-names",
+                names,
+                "--api together with --api-names; add --api, or remove --api-names")
             .that(
                 address == null || !address.isUnresolved(),
                 "--api",

@@ -19,13 +19,14 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     description =
-        "Writes the state of the swarm to an encrypted file, and prints the key for `node --restore"
-            + " FILE --key KEY`. The manager keeps running; for one that is stopped there is `node"
-            + " --data DIR --backup FILE`.")
+        "Writes the state of the swarm to an encrypted backup file while the manager keeps running,"
+            + " and prints the key of the backup. To restore the backup, run `swarm4j node"
+            + " --restore FILE --key KEY`. To back up a stopped manager, run `swarm4j node --data"
+            + " DIR --backup FILE`.")
 final class BackupCommand implements Runnable {
   @Mixin private NodeSocket node = new NodeSocket();
 
-  @Parameters(paramLabel = "FILE", description = "The file to write.")
+  @Parameters(paramLabel = "FILE", description = "The backup file to write.")
   private Path file = Path.of("");
 
   @Spec

@@ -27,7 +27,9 @@ import picocli.CommandLine.Spec;
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    description = "Manages the client certificates for the --api of all managers.")
+    description =
+        "Manages the certificates with which clients connect to the Docker Engine API of any"
+            + " manager (see `swarm4j node --api`).")
 final class CertificateCommand {
 
   /**
@@ -35,17 +37,23 @@ final class CertificateCommand {
    * omitted option or an unset shell variable never selects it.
    */
   static final class Where {
-    @Option(names = "--scope", paramLabel = "SCOPE", description = "The tenant's scope.")
+    @Option(
+        names = "--scope",
+        paramLabel = "SCOPE",
+        description = "The tenant scope that the certificates belong to.")
     private @Nullable String scope;
 
     @Option(
         names = "--default-scope",
-        description = "The default scope, whose administrators operate the whole swarm.")
+        description =
+            "Selects the default scope instead of a tenant scope. An administrator of the default"
+                + " scope operates the whole swarm.")
     private boolean isDefault;
 
     String query() {
       if (!isDefault && (scope == null || scope.isEmpty())) {
-        throw new SwarmException("--scope is empty: name a scope, or give --default-scope");
+        throw new SwarmException(
+            "--scope is empty; specify the name of a scope, or use --default-scope");
       }
       return parameter("scope", scope == null ? "" : scope);
     }
@@ -55,29 +63,41 @@ final class CertificateCommand {
   @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
 
-  @Command(name = "issue", description = "Writes a key and its certificate for DOCKER_CERT_PATH.")
+  @Command(
+      name = "issue",
+      description =
+          "Issues a client certificate, and writes it with its private key to a directory that can"
+              + " be used as DOCKER_CERT_PATH.")
   void issue(
       @Mixin NodeSocket node,
       @ArgGroup(multiplicity = "1") Where where,
-      @Parameters(paramLabel = "NAME", description = "The client, as the history names it.")
+      @Parameters(
+              paramLabel = "NAME",
+              description =
+                  "The name of the client, which appears in the history and the audit trail.")
           String name,
       @Option(
               names = "--role",
               required = true,
               paramLabel = "ROLE",
-              description = "read, deploy, or administer, which adds exec.")
+              description =
+                  "The client's role: read (list, inspect and read logs), deploy (also create,"
+                      + " change and remove objects) or administer (also exec, attach and remove"
+                      + " volumes).")
           String role,
       @Option(
               names = "--days",
               defaultValue = "90",
               paramLabel = "DAYS",
-              description = "How long it is valid (default: ${DEFAULT-VALUE}).")
+              description =
+                  "The number of days for which the certificate is valid (default:"
+                      + " ${DEFAULT-VALUE}).")
           int days,
       @Option(
               names = "--out",
               required = true,
               paramLabel = "DIR",
-              description = "The directory for ca.pem, cert.pem and key.pem.")
+              description = "The directory to which ca.pem, cert.pem and key.pem are written.")
           Path directory) {
     String query =
         String.join(
@@ -100,13 +120,18 @@ final class CertificateCommand {
     print(node.ask("GET", "certificates?" + where.query()));
   }
 
-  @Command(name = "revoke", description = "Revokes certificates, which ends their open streams.")
+  @Command(
+      name = "revoke",
+      description =
+          "Revokes client certificates, and closes the streams that were opened with them.")
   void revoke(
       @Mixin NodeSocket node,
       @ArgGroup(multiplicity = "1") Where where,
       @Parameters(
               paramLabel = "NAME",
-              description = "A client, for all its certificates, or the fingerprint of one.")
+              description =
+                  "The name of a client, to revoke all its certificates, or the fingerprint of a"
+                      + " single certificate.")
           String name) {
     print(revoked(node, where, name));
   }

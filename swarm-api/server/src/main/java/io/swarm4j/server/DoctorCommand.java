@@ -16,12 +16,16 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     description =
-        "Reports what is wrong with the node of this machine and, on a manager, with its swarm. Exits"
-            + " with 1 if there is anything.")
+        "Reports problems of the node on this machine and, if the node is a manager, of its swarm."
+            + " Exits with status 1 if it finds a problem.")
 final class DoctorCommand implements Callable<Integer> {
   @Mixin private NodeSocket node = new NodeSocket();
 
-  @Option(names = "--repair", description = "Corrects ports, addresses and names.")
+  @Option(
+      names = "--repair",
+      description =
+          "Also repairs the network configuration (ports, addresses and names) where it differs"
+              + " from the intended state.")
   private boolean repair;
 
   @Spec

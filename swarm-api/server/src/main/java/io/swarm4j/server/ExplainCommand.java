@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     description =
-        "Compares the intended with the actual state of nodes, services and tasks, and says why the"
-            + " two differ and what the swarm does about it.")
+        "Compares the intended with the actual state of nodes, services and tasks, and explains why"
+            + " they differ and what the swarm is doing about it.")
 final class ExplainCommand implements Callable<Integer> {
   @Mixin private NodeSocket node = new NodeSocket();
 

@@ -13,7 +13,9 @@ import picocli.CommandLine.Spec;
     name = "finish-upgrade",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    description = "Enables what only the new version can do, once all nodes run it.")
+    description =
+        "Completes a rolling upgrade by enabling the features of the new version. Run this command"
+            + " after all nodes have been upgraded.")
 final class FinishUpgradeCommand implements Runnable {
   @Mixin private NodeSocket node = new NodeSocket();
 

@@ -18,9 +18,11 @@ import picocli.CommandLine.Spec;
     name = "swarm4j",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    description = "Runs a node of a swarm, and helps to operate it.",
+    description = "Runs and operates the nodes of a swarm.",
     synopsisSubcommandLabel = "<command>",
-    footer = "`swarm4j prepare` makes later starts with this Java faster.")
+    footer =
+        "Run `swarm4j prepare` once to create class archives that make nodes start faster with this"
+            + " Java installation.")
 public final class Main implements Runnable {
 
   @Spec

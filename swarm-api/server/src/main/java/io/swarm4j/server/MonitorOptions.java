@@ -34,7 +34,8 @@ final class MonitorOptions {
         String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
         return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
       } catch (IllegalArgumentException | IndexOutOfBoundsException none) {
-        throw new TypeConversionException("'" + text + "' is no address such as 127.0.0.1:9323");
+        throw new TypeConversionException(
+            "'" + text + "' is not a valid address; write HOST:PORT, such as 127.0.0.1:9323");
       }
     }
   }
@@ -44,26 +45,31 @@ final class MonitorOptions {
       paramLabel = "ADDR",
       converter = Reader.class,
       description =
-          "Serves /metrics, /healthz, /readyz and the page /dashboard/ on an address such as"
-              + " 127.0.0.1:9323. Any address but loopback needs the next three options.")
+          "Serves /metrics, /healthz, /readyz and the web page /dashboard/ on this address, such as"
+              + " 127.0.0.1:9323. An address other than loopback requires --monitor-cert,"
+              + " --monitor-key and --monitor-ca.")
   private @Nullable InetSocketAddress address;
 
   @Option(
       names = "--monitor-cert",
       paramLabel = "FILE",
-      description = "The certificate that --monitor shows to its clients, PEM.")
+      description = "The PEM file with the TLS server certificate for --monitor.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--monitor-key",
       paramLabel = "FILE",
-      description = "Its private key, PEM without a passphrase.")
+      description =
+          "The PEM file with the private key of --monitor-cert. The key must not have a"
+              + " passphrase.")
   private @Nullable Path key;
 
   @Option(
       names = "--monitor-ca",
       paramLabel = "FILE",
-      description = "Who must have signed the certificates of clients, PEM.")
+      description =
+          "The PEM file with the CA certificate that must have signed the certificates of --monitor"
+              + " clients.")
   private @Nullable Path authority;
 
   /**
@@ -82,7 +88,8 @@ final class MonitorOptions {
             files.isEmpty() || (files.size() == 3 && address != null),
             "--monitor",
             address == null ? files : address,
-            "an address, with all of --monitor-cert, --monitor-key and --monitor-ca or none")
+            "an address, together with either all or none of --monitor-cert, --monitor-key and"
+                + " --monitor-ca")
         .orThrow();
     if (address != null) {
       MonitorApi.check(address, tls());

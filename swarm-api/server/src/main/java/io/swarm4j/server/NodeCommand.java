@@ -44,8 +44,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "node",
     description =
-        "Runs a node of a swarm until Ctrl-C or SIGTERM. To restart the same node, give only its"
-            + " data directory.")
+        "Runs a node of a swarm until Ctrl-C or SIGTERM. To restart an existing node, specify its"
+            + " data directory; --init and --join are not needed again.")
 public class NodeCommand implements Callable<Integer> {
 
   /**
@@ -64,7 +64,11 @@ public class NodeCommand implements Callable<Integer> {
 
   /** The mutually exclusive options that determine how the node creates or joins a swarm. */
   static final class Entry {
-    @Option(names = "--init", description = "Starts a swarm, unless the node is already in one.")
+    @Option(
+        names = "--init",
+        description =
+            "Creates a new swarm with this node as its first manager, unless the node is already a"
+                + " member of a swarm.")
     private boolean init;
 
     @Option(
@@ -73,8 +77,9 @@ public class NodeCommand implements Callable<Integer> {
         paramLabel = "TOKEN ADDR",
         hideParamSyntax = true,
         description =
-            "Joins a swarm through a manager; a member looks for its managers there, too. TOKEN may be"
-                + " @FILE, or - for the variable SWARM_JOIN_TOKEN.")
+            "Joins a swarm through the manager at ADDR. A node that is already a member uses ADDR"
+                + " as an additional manager address. TOKEN is the join token, @FILE to read it"
+                + " from a file, or - to read it from the variable SWARM_JOIN_TOKEN.")
     private @Nullable List<String> join;
 
     @Option(
@@ -82,15 +87,18 @@ public class NodeCommand implements Callable<Integer> {
         paramLabel = "ADDR,...",
         converter = Readers.Members.class,
         description =
-            "Forms a swarm with these managers, this one included. All have the same list and"
-                + " --cluster-secret, and start in any order.")
+            "Forms a swarm from the managers at these addresses, which include this node. All"
+                + " managers must have the same list and the same --cluster-secret, and can start"
+                + " in any order.")
     private @Nullable Consumer<SwarmNodeBuilder> members;
 
     @Option(
         names = "--members-dns",
         paramLabel = "COUNT@NAME",
         converter = Readers.NamedMembers.class,
-        description = "The same for COUNT managers at the addresses of the DNS name NAME[:PORT].")
+        description =
+            "Like --members, but forms a swarm from COUNT managers at the addresses to which the"
+                + " DNS name NAME[:PORT] resolves.")
     private @Nullable Consumer<SwarmNodeBuilder> named;
 
     @Nullable Consumer<SwarmNodeBuilder> members() {
@@ -107,14 +115,16 @@ public class NodeCommand implements Callable<Integer> {
       paramLabel = "ID",
       converter = Readers.Cluster.class,
       description =
-          "The id of the swarm that the --members have formed. With it, they never found a second"
-              + " one.")
+          "The ID of the swarm that the --members have formed. Set it after the first start, so"
+              + " that the members can never create a second swarm.")
   private @Nullable Consumer<SwarmNodeBuilder> clusterId;
 
   @Option(
       names = "--role",
       paramLabel = "ROLE",
-      description = "manager or worker: refuses a token for the other role.",
+      description =
+          "The role that the node expects from --join: manager or worker. A join token for the"
+              + " other role is rejected.",
       converter = Readers.Role.class)
   private @Nullable NodeRole role;
 
@@ -133,14 +143,16 @@ public class NodeCommand implements Callable<Integer> {
       names = "--name",
       paramLabel = "NAME",
       converter = Readers.Name.class,
-      description = "The node's name (default: the machine's).")
+      description = "The node's name (default: the host name of the machine).")
   private @Nullable String name;
 
   @Option(
       names = "--listen",
       paramLabel = "ADDR",
       converter = Readers.Address.class,
-      description = "The address a manager listens on (default: 0.0.0.0:2377).")
+      description =
+          "The address on which the node listens for other nodes while it is a manager (default:"
+              + " 0.0.0.0:2377).")
   private @Nullable String listen;
 
   @Option(
@@ -148,8 +160,8 @@ public class NodeCommand implements Callable<Integer> {
       paramLabel = "ADDR",
       converter = Readers.Address.class,
       description =
-          "The address or interface at which other nodes find this one, if this machine has"
-              + " several, or its address is translated.")
+          "The address or network interface at which other nodes reach this node. Set it if the"
+              + " machine has several addresses, or is behind NAT.")
   private @Nullable String advertise;
 
   @Option(
@@ -157,14 +169,14 @@ public class NodeCommand implements Callable<Integer> {
       paramLabel = "ADDR",
       converter = Readers.Host.class,
       description =
-          "The address or interface for the traffic of tasks between nodes (default: the advertised"
-              + " one).")
+          "The address or network interface for the traffic of tasks between nodes (default: the"
+              + " advertised address).")
   private @Nullable String dataPath;
 
   @Option(
       names = "--engine",
       paramLabel = "SOCKET",
-      description = "Serves the Docker Engine API of this node on a unix socket.")
+      description = "Serves the Docker Engine API of this node on this Unix socket.")
   private @Nullable Path engine;
 
   @Option(
@@ -172,8 +184,9 @@ public class NodeCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Readers.Seconds.class,
       description =
-          "Before the node stops, moves its tasks to other nodes, and waits up to this long for"
-              + " that. The node gets tasks again when it is back.")
+          "Moves the node's tasks to other nodes before the node stops, and waits up to this many"
+              + " seconds for the move. The node receives tasks again after its restart (default:"
+              + " 0, which does not move tasks).")
   private Duration drainLimit = Duration.ZERO;
 
   @Option(
@@ -181,8 +194,9 @@ public class NodeCommand implements Callable<Integer> {
       paramLabel = "MILLISECONDS",
       converter = Readers.ElectionTimeout.class,
       description =
-          "How long a manager hears nothing of the leader before it stands for election (default:"
-              + " 1000). Give all managers the same.")
+          "How long a manager waits without a message from the leader before it starts an election."
+              + " Use the same value on all managers (default: 1000, or a twelfth of --failover if"
+              + " that is set).")
   private @Nullable Duration electionTimeout;
 
   @Option(
@@ -190,8 +204,8 @@ public class NodeCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = Readers.Failover.class,
       description =
-          "The time within which the tasks of a dead node run elsewhere, such as 5s (default:"
-              + " Docker's heartbeats).")
+          "The time within which the tasks of a failed node are restarted on other nodes, from 2s"
+              + " to 10m, such as 5s (default: Docker's heartbeat timing).")
   private @Nullable Duration failover;
 
   @Mixin private ApiOptions remote = new ApiOptions();
@@ -202,9 +216,9 @@ public class NodeCommand implements Callable<Integer> {
       names = Settings.FILE_OPTION,
       paramLabel = "FILE",
       description =
-          "Reads options from a file: a line such as `listen = 10.0.0.7:2377` stands for the option"
-              + " --listen. A variable such as SWARM_LISTEN comes before the file, and an option"
-              + " before both.")
+          "Reads options from this file, in which a line such as `listen = 10.0.0.7:2377` sets the"
+              + " option --listen. An environment variable such as SWARM_LISTEN overrides the file,"
+              + " and a command-line option overrides both.")
   @SuppressWarnings("unused") // Settings reads this option from the raw arguments.
   private @Nullable Path config;
 
@@ -346,7 +360,7 @@ public class NodeCommand implements Callable<Integer> {
     } else if (node.isMember()) {
       announce(node);
     } else if (members() != null) {
-      out.println("node " + node.hostname() + " waits for the other members");
+      out.println("node " + node.hostname() + " is waiting for the other members");
       node.whenMember().thenRun(() -> announce(node));
     } else if (entry != null && entry.init) {
       node.init();
@@ -361,7 +375,9 @@ public class NodeCommand implements Callable<Integer> {
     } else if (engine == null) {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(),
-          data + " holds no node: --init begins a swarm, --join TOKEN ADDR joins one");
+          data
+              + " does not contain a node yet; use --init to create a swarm, or --join TOKEN ADDR"
+              + " to join a swarm");
     }
   }
 
@@ -377,7 +393,9 @@ public class NodeCommand implements Callable<Integer> {
 
   private void tellHowOthersJoin(SwarmNode node) {
     if (engine != null && (Systemd.keepsOutput() || Image.runsThisProcess())) {
-      out.println("to add a node, get a token from 'docker swarm join-token worker', or 'manager'");
+      out.println(
+          "to add a node, get a token from 'docker swarm join-token worker' or 'docker swarm"
+              + " join-token manager'");
       return;
     }
     for (NodeRole each : List.of(NodeRole.WORKER, NodeRole.MANAGER)) {
@@ -405,7 +423,8 @@ public class NodeCommand implements Callable<Integer> {
     try {
       node.drain(drainLimit);
     } catch (SwarmException unheard) {
-      out.println("this node stops with its tasks: " + unheard.getMessage());
+      out.println(
+          "this node could not be drained, so its tasks stop with it: " + unheard.getMessage());
     }
   }
 }

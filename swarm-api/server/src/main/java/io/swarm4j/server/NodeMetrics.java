@@ -45,7 +45,7 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     Gauge.builder("swarm.node.ready", () -> seat.troubles().isEmpty() ? 1 : 0)
-        .description("1 while this node does its part in the swarm, else 0; /readyz says why")
+        .description("1 while this node is ready, otherwise 0; /readyz gives the reason")
         .register(registry);
   }
 

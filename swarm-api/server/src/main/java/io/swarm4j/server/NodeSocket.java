@@ -33,7 +33,9 @@ final class NodeSocket {
       names = "--engine",
       paramLabel = "SOCKET",
       defaultValue = "${env:SWARM_ENGINE:-/run/swarm4j/engine.sock}",
-      description = "The socket of the node's --engine (default: ${DEFAULT-VALUE}).")
+      description =
+          "The Unix socket of the running node, as set with `swarm4j node --engine` (default:"
+              + " ${DEFAULT-VALUE}).")
   private Path socket = Path.of("");
 
   /**
@@ -112,14 +114,15 @@ final class NodeSocket {
               + socket
               + " ("
               + unreached.getMessage()
-              + "): give the socket of its --engine, and run this as a user who may open it",
+              + "); check that the node is running, specify its socket with --engine, and run this"
+              + " command as a user who may open the socket",
           unreached);
     }
     int end = answer.indexOf("\r\n\r\n");
     String text = end < 0 ? "" : answer.substring(end + 4).strip();
     if (!answer.startsWith("HTTP/1.1 200")) {
       String why = Json.errorText(text).replaceFirst("^rpc error: code = \\w+ desc = ", "");
-      throw new SwarmException("the node refuses: " + why);
+      throw new SwarmException("the node rejected the request: " + why);
     }
     return Printable.lines(text);
   }

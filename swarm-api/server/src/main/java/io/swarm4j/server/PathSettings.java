@@ -39,7 +39,7 @@ final class PathSettings {
           + value
           + "', but '"
           + through(written, same)
-          + "' exists, too; put the path that you mean in quotes, alone in its line";
+          + "' exists, too; put the intended path in quotes, with nothing after it on the line";
     }
     return null;
   }
@@ -52,10 +52,13 @@ final class PathSettings {
    * @return an error message, or null if the path is plausible
    */
   static @Nullable String mistypedDirectory(String value) {
-    String remedy = "; correct the path, or create that directory if you mean it";
+    String remedy = "; correct the path, or create the directory if the path is intended";
     Matcher shell = SHELL_SYNTAX.matcher(value);
     if (shell.find() && !existsThrough(value, shell.start())) {
-      return "'" + value + "' does not exist, and is taken literally, without variables" + remedy;
+      return "'"
+          + value
+          + "' does not exist, and ~ and variables are not expanded in this path"
+          + remedy;
     }
     for (Matcher next = SEPARATOR.matcher(value); next.find(); ) {
       String before = value.substring(0, next.start());

@@ -84,7 +84,8 @@ final class Readers {
     @Override
     public String convert(String text) {
       if (text.matches("[^:]*:\\d+|\\[.*]:\\d+")) {
-        throw new TypeConversionException("'" + text + "' has a port; name the address alone");
+        throw new TypeConversionException(
+            "'" + text + "' has a port; specify the address without a port");
       }
       return new Address().convert(text);
     }
@@ -111,7 +112,8 @@ final class Readers {
     @Override
     public Duration convert(String text) {
       if (!text.matches("[0-9]{1,9}")) {
-        throw new TypeConversionException("'" + text + "' is no number of seconds such as 60");
+        throw new TypeConversionException(
+            "'" + text + "' is not a whole number of seconds, such as 60");
       }
       return Duration.ofSeconds(Long.parseLong(text));
     }
@@ -160,7 +162,7 @@ final class Readers {
           return policy;
         }
       }
-      throw new TypeConversionException("'" + text + "' is none of always, missing, never");
+      throw new TypeConversionException("'" + text + "' is not one of always, missing, never");
     }
   }
 }

@@ -19,37 +19,47 @@ final class RecoveryOptions {
   @Option(
       names = "--force-new-cluster",
       description =
-          "Continues as the only manager of the swarm. The others are removed, and what only they"
-              + " have is lost. Try --dry-run first.")
+          "Recovers a swarm that has lost its quorum by making this node its only manager. The"
+              + " other managers are removed, and changes that only they have stored are lost. Use"
+              + " --dry-run first.")
   private boolean force;
 
-  @Option(names = "--dry-run", description = "Only shows what --force-new-cluster would do.")
+  @Option(
+      names = "--dry-run",
+      description = "Shows what --force-new-cluster would do, and exits without doing it.")
   private boolean dryRun;
 
   @Option(
       names = "--backup",
       paramLabel = "FILE",
-      description = "Writes the state of this manager to a file. The manager must be stopped.")
+      description =
+          "Writes the state of this manager to an encrypted backup file, prints the key of the"
+              + " backup, and exits. The manager must be stopped; to back up a running manager, use"
+              + " `swarm4j backup`.")
   private @Nullable Path backup;
 
   @Option(
       names = "--restore",
       paramLabel = "FILE",
-      description = "Starts the first manager of a swarm from a backup; needs --key.")
+      description =
+          "Restores a swarm from this backup file, with this node as its first manager. Requires"
+              + " --key.")
   private @Nullable Path restore;
 
   @Option(
       names = "--key",
       paramLabel = "KEY",
-      description = "The key that --backup has printed; @FILE, or - for SWARM_BACKUP_KEY.")
+      description =
+          "The key for --restore, which was printed when the backup was written. Use @FILE to read"
+              + " it from a file, or - to read it from the variable SWARM_BACKUP_KEY.")
   private String key = "";
 
   @Option(
       names = "--unlock-key",
       paramLabel = "KEY",
       description =
-          "The swarm's unlock key, if its managers are locked; @FILE, or - for the variable"
-              + " SWARM_UNLOCK_KEY.")
+          "The swarm's unlock key, if its managers are locked. Use @FILE to read it from a file, or"
+              + " - to read it from the variable SWARM_UNLOCK_KEY.")
   private @Nullable String unlockKey;
 
   /**
@@ -62,7 +72,8 @@ final class RecoveryOptions {
       builder.unlockKey(SecretArgument.read(unlockKey, SecretArgument.UNLOCK_KEY, System.getenv()));
     }
     if (backup != null) {
-      out.println("backup of " + backup + "; to restore it: --key " + builder.backup(backup));
+      out.println(
+          "wrote the backup " + backup + "; to restore it: --key " + builder.backup(backup));
       return null;
     }
     Check.of("options")
@@ -73,13 +84,14 @@ final class RecoveryOptions {
             key,
             "the key that was printed with the backup "
                 + restore
-                + "; @FILE, or - for SWARM_BACKUP_KEY")
+                + "; use @FILE to read it from a file, or - to read it from the variable"
+                + " SWARM_BACKUP_KEY")
         .that(
             restore != null || key.isBlank(),
             Fault.Code.CONTRADICTION,
             "--key",
             "…",
-            "--restore FILE with it, or neither")
+            "--restore FILE together with --key; add --restore, or remove --key")
         .orThrow();
     if (restore != null) {
       return builder.restore(

@@ -33,11 +33,17 @@ final class ReleaseCommand implements Callable<Integer> {
   }
 
   static CommandLine promote() {
-    return line("promote", "Lets the release that a service holds replace the old one.");
+    return line(
+        "promote",
+        "Promotes a service update that is on hold, for example for approval, so that the new"
+            + " release replaces the old tasks.");
   }
 
   static CommandLine abort() {
-    return line("abort", "Gives up the release that a service holds; the old one keeps running.");
+    return line(
+        "abort",
+        "Aborts a service update that is on hold, for example for approval. The old release keeps"
+            + " running.");
   }
 
   private static CommandLine line(String verb, String description) {

@@ -27,7 +27,7 @@ public enum RuntimeKind {
           return kind;
         }
       }
-      throw new TypeConversionException("'" + text + "' is none of in-jvm, process, docker");
+      throw new TypeConversionException("'" + text + "' is not one of in-jvm, process, docker");
     }
   }
 }

@@ -34,8 +34,9 @@ final class RuntimeOptions {
       paramLabel = "KIND",
       converter = RuntimeKind.Reader.class,
       description =
-          "What runs tasks: docker, process, or in-jvm, the Java code that this program comes with."
-              + " The default is in-jvm if there is such code, else docker.")
+          "The runtime that runs tasks: docker (containers), process (programs on this machine) or"
+              + " in-jvm (Java code that is bundled with this program). The default is in-jvm if"
+              + " the program has such code, and docker otherwise.")
   private @Nullable RuntimeKind runtime;
 
   @Option(
@@ -43,7 +44,9 @@ final class RuntimeOptions {
       paramLabel = "ADDR",
       defaultValue = DEFAULT_ENGINE,
       converter = Readers.Engine.class,
-      description = "The engine that runs containers with --runtime docker (default: its socket).")
+      description =
+          "The address of the Docker Engine that runs containers with --runtime docker (default:"
+              + " unix:///var/run/docker.sock).")
   private String dockerHost = "";
 
   @Option(
@@ -52,8 +55,9 @@ final class RuntimeOptions {
       defaultValue = "always",
       converter = Readers.Pull.class,
       description =
-          "When the registry is asked for an image without a digest: always (before each task; the"
-              + " node's own copy runs if that fails), missing, or never (default: ${DEFAULT-VALUE}).")
+          "When to pull an image that has no digest: always (before each task; the local copy is"
+              + " used if the pull fails), missing (only if the node does not have the image) or"
+              + " never (default: ${DEFAULT-VALUE}).")
   private PullPolicy pull = PullPolicy.ALWAYS;
 
   @Option(
@@ -62,9 +66,9 @@ final class RuntimeOptions {
       defaultValue = "user-space",
       converter = DataPlaneKind.Reader.class,
       description =
-          "What carries the tasks' networks, the same on all nodes: user-space, or kernel, for"
-              + " containers on several machines. kernel needs root, iproute2 and nftables (default:"
-              + " ${DEFAULT-VALUE}).")
+          "The data plane that carries the network traffic of tasks: user-space or kernel. Use"
+              + " kernel for containers on several machines; it requires root, iproute2 and"
+              + " nftables. Use the same value on all nodes (default: ${DEFAULT-VALUE}).")
   private DataPlaneKind dataPlane = DataPlaneKind.USER_SPACE;
 
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
@@ -139,10 +143,13 @@ final class RuntimeOptions {
     try (runtime) {
       runtime.recover().toCompletableFuture().get(1, TimeUnit.MINUTES);
     } catch (ExecutionException | TimeoutException failure) {
-      throw new UnavailableException("the tasks of a killed node could not be ended", failure);
+      throw new UnavailableException(
+          "the tasks that a killed node left behind could not be stopped", failure);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while the tasks of a killed node ended", stop);
+      throw new UnavailableException(
+          "the thread was interrupted while it stopped the tasks that a killed node left behind",
+          stop);
     }
   }
 
@@ -153,9 +160,11 @@ final class RuntimeOptions {
   Optional<String> warning(JvmImages images) {
     return kind(images) == RuntimeKind.DOCKER && dataPlane == DataPlaneKind.USER_SPACE
         ? Optional.of(
-            "warning: containers do not find services by name in the user-space data plane; for"
-                + " that, "
-                + (Image.runsThisProcess() ? "install the archive and " : "")
+            "warning: containers cannot resolve service names with the user-space data plane; if"
+                + " they need to, "
+                + (Image.runsThisProcess()
+                    ? "install swarm4j on the host from its archive and "
+                    : "")
                 + "start a new swarm as root with --data-plane kernel")
         : Optional.empty();
   }
@@ -184,7 +193,8 @@ final class RuntimeOptions {
   private static KernelDocker kernelDocker(@Nullable EngineAddress engine) {
     if (engine == null) {
       throw new TypeConversionException(
-          "--data-plane kernel carries the networks of containers: use it with --runtime docker");
+          "--data-plane kernel works only with containers; add --runtime docker, or remove"
+              + " --data-plane kernel");
     }
     return KernelDocker.on(engine);
   }

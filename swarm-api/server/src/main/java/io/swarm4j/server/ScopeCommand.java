@@ -25,7 +25,10 @@ final class ScopeCommand {
 
   /** The arguments that name a scope and set the limits of its quota. */
   static final class Limits {
-    @Parameters(paramLabel = "NAME", description = "The scope: lower-case letters, digits or '-'.")
+    @Parameters(
+        paramLabel = "NAME",
+        description =
+            "The name of the scope, which consists of lower-case letters, digits and '-'.")
     private String name = "";
 
     @Option(
@@ -33,8 +36,9 @@ final class ScopeCommand {
         paramLabel = "RESOURCE=AMOUNT",
         split = ",",
         description =
-            "Limits such as cpu=2,memory=4g,tasks=20; also services, ports, networks, secrets,"
-                + " configs, volumes, records and stored-bytes. The amount `unlimited` lifts one.")
+            "The limits of the scope's quota, such as cpu=2,memory=4g,tasks=20. The other resources"
+                + " are services, ports, networks, secrets, configs, volumes, records and"
+                + " stored-bytes. The amount `unlimited` removes a limit.")
     private List<String> quota = new ArrayList<>();
 
     String query() {
@@ -58,7 +62,9 @@ final class ScopeCommand {
     print(node.ask("GET", "scopes"));
   }
 
-  @Command(name = "update", description = "Changes limits of a scope's quota; the others stay.")
+  @Command(
+      name = "update",
+      description = "Changes the given limits of a scope's quota, and keeps its other limits.")
   void update(@Mixin NodeSocket node, @Mixin Limits limits) {
     print(node.ask("POST", "scopes/update?" + limits.query()));
   }
@@ -69,28 +75,39 @@ final class ScopeCommand {
           "Removes a scope with its services, networks, secrets, configs and certificates.")
   void remove(
       @Mixin NodeSocket node,
-      @Parameters(paramLabel = "NAME", description = "The scope.") String name,
-      @Option(names = "--volumes", description = "Deletes the data of its volumes on all nodes.")
+      @Parameters(paramLabel = "NAME", description = "The name of the scope.") String name,
+      @Option(
+              names = "--volumes",
+              description = "Also deletes the data of the scope's volumes on all nodes.")
           boolean volumes) {
     print(
         node.ask(
             "POST", "scopes/remove?" + NodeSocket.parameter("name", name) + "&volumes=" + volumes));
   }
 
-  @Command(name = "policy", description = "Shows or changes what services of scopes may ask for.")
+  @Command(
+      name = "policy",
+      description =
+          "Shows or changes the policy that limits the ports, images and placement of the services"
+              + " in scopes.")
   void policy(
       @Mixin NodeSocket node,
       @Parameters(
               paramLabel = "NAME",
               arity = "0..1",
-              description = "The scope (default: all scopes).")
+              description =
+                  "The name of the scope. Without a name, the command applies to the policy that"
+                      + " all scopes inherit.")
           @Nullable String name,
       @Option(
               names = "--set",
               paramLabel = "PART=VALUE,...",
               description =
-                  "One of ports=80,8000-8999, images=registry.example.com/*, nodes=node.role==worker,"
-                      + " constraints=node.labels.zone, local-data=requires. An empty value inherits.")
+                  "Sets one part of the policy, and can be repeated. Examples of the parts are"
+                      + " ports=80,8000-8999, images=registry.example.com/*,"
+                      + " nodes=node.role==worker, constraints=node.labels.zone and"
+                      + " local-data=requires. An empty value resets the part to the inherited or"
+                      + " default value.")
           @Nullable List<String> settings) {
     List<String> query = new ArrayList<>();
     if (name != null) {

@@ -86,7 +86,8 @@ final class SecretArgument {
     }
     @Nullable String value = environment.get(variable);
     if (value == null || value.isBlank()) {
-      throw new TypeConversionException("'-' stands for the variable " + variable + ": set it");
+      throw new TypeConversionException(
+          "'-' reads the value from the variable " + variable + ", which is not set; set it");
     }
     return TextFile.strip(value);
   }

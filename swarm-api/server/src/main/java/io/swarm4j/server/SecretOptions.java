@@ -11,16 +11,17 @@ final class SecretOptions {
       names = "--cluster-secret",
       paramLabel = "SECRET",
       description =
-          "The secret that all --members have, 16 characters or more; @FILE, or - for the variable"
-              + " SWARM_CLUSTER_SECRET.")
+          "The secret that all --members share, at least 16 characters long. Use @FILE to read it"
+              + " from a file, or - to read it from the variable SWARM_CLUSTER_SECRET.")
   private @Nullable String secret;
 
   @Option(
       names = "--former-secret",
       paramLabel = "SECRET",
       description =
-          "A second secret, while the members change theirs; @FILE, or - for the variable"
-              + " SWARM_FORMER_SECRET.")
+          "A second cluster secret that is also accepted while the members switch to a new"
+              + " --cluster-secret. Use @FILE to read it from a file, or - to read it from the"
+              + " variable SWARM_FORMER_SECRET.")
   private @Nullable String accepted;
 
   void applyTo(SwarmNodeBuilder builder) {

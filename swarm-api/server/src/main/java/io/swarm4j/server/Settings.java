@@ -202,11 +202,17 @@ final class Settings implements IParameterPreprocessor {
             place
                 + ": unknown setting '"
                 + (name.matches(PLAIN_NAME) ? name : Disclosure.HIDDEN)
-                + "'; there are "
+                + "'; the known settings are "
                 + String.join(", ", known.keySet())
                 + meant(name, known.keySet()));
       } else if (earlier != null) {
-        faults.add(place + ": '" + name + "' stands in line " + earlier + " already");
+        faults.add(
+            place
+                + ": '"
+                + name
+                + "' is already set in line "
+                + earlier
+                + "; remove one of the lines");
       } else {
         String written = lines.get(i).substring(lines.get(i).indexOf('=') + 1).strip();
         try {
@@ -267,7 +273,7 @@ final class Settings implements IParameterPreprocessor {
     if (option.type() == Path.class) {
       String fault =
           value.isEmpty()
-              ? "the path is missing; write one, or remove the line"
+              ? "the path is missing; add a path, or remove the line"
               : PathSettings.ambiguity(written, value);
       if (fault != null) {
         throw new IllegalArgumentException(fault);
@@ -297,7 +303,7 @@ final class Settings implements IParameterPreprocessor {
                 + other.name()
                 + "', which "
                 + other.place()
-                + " has; remove one of them");
+                + " sets; remove one of them");
       }
     }
     others.put(setting.option(), setting);
@@ -309,7 +315,7 @@ final class Settings implements IParameterPreprocessor {
    */
   private @Nullable String fault(Setting setting) {
     if (setting.option().arity().max() == 0 && !Set.of("true", "false").contains(setting.value())) {
-      return "'" + setting.name() + "' is true or false, not '" + setting.value() + "'";
+      return "'" + setting.name() + "' must be true or false, not '" + setting.value() + "'";
     }
     if (trial == null) {
       trial = new CommandLine(command.get()).setExpandAtFiles(false);

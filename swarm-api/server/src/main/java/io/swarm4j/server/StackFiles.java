@@ -20,20 +20,22 @@ public final class StackFiles {
       paramLabel = "FILE",
       arity = "0..*",
       description =
-          "Compose files; each overrides those before it. Without a file the swarm is empty.")
+          "The compose files to deploy. Each file overrides the files before it. Without a file,"
+              + " the swarm starts without services.")
   private List<Path> files = List.of();
 
   @Option(
       names = "--stack",
       paramLabel = "NAME",
-      description = "Name of the stack (default: that of the first file).")
+      description = "The name of the stack (default: derived from the name of the first file).")
   private @Nullable String stack;
 
   @Option(
       names = "--profile",
       paramLabel = "NAME",
       description =
-          "Enables the services of a profile, as docker compose does (default: those of COMPOSE_PROFILES).")
+          "Enables the services of a profile, as docker compose does (default: the profiles in the"
+              + " variable COMPOSE_PROFILES).")
   private List<String> profiles = new ArrayList<>();
 
   /**

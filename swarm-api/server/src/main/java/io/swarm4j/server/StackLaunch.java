@@ -45,7 +45,7 @@ public record StackLaunch(
         .forEach(line -> print(wording.apply(line).replace(stack.name() + "_", "")));
     if (outcome.isConverged()) {
       out.printf(
-          Locale.ROOT, "all services run, %d ms later%n", (System.nanoTime() - start) / 1_000_000);
+          Locale.ROOT, "all services run after %d ms%n", (System.nanoTime() - start) / 1_000_000);
     }
     return outcome;
   }

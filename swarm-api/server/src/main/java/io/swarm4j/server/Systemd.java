@@ -46,7 +46,7 @@ final class Systemd {
       ProcessBuilder notify = new ProcessBuilder("systemd-notify", "--ready").inheritIO();
       Subprocess.run(notify, "", NOTIFY_TIMEOUT);
     } catch (IOException failed) {
-      out.println("systemd does not hear that this node is ready: " + failed.getMessage());
+      out.println("systemd could not be notified that this node is ready: " + failed.getMessage());
     }
   }
 }

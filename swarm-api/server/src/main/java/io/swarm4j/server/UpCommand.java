@@ -51,23 +51,24 @@ final class UpCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Keeps the swarm in this directory; without it, the swarm ends with the program.")
+          "Stores the state of the swarm in this directory. Without this option, the state is"
+              + " deleted when the command exits.")
   private @Nullable Path data;
 
   @Option(
       names = "--engine",
       paramLabel = "SOCKET",
       description =
-          "Serves the Docker Engine API on a unix socket, for `docker` and other clients.")
+          "Serves the Docker Engine API on this Unix socket, for `docker` and other clients.")
   private @Nullable Path engine;
 
   @Option(
       names = "--jar",
       paramLabel = "IMAGE=FILE",
       description =
-          "Runs an executable jar in place of an image, or of that of a service, as x-program does in a"
-              + " compose file. A stack"
-              + " of such programs needs no Docker Engine.")
+          "Runs the executable jar FILE in place of an image, as x-program does in a compose file."
+              + " IMAGE is the name of the image, or of a service that uses it. A stack that"
+              + " consists only of such programs needs no Docker Engine.")
   private Map<String, Path> jars = new LinkedHashMap<>();
 
   @Mixin private MonitorOptions monitor = new MonitorOptions();

@@ -123,7 +123,8 @@ final class WarmUp {
   private static void awaitReady(SwarmNode node) throws InterruptedException {
     for (long waited = 0; !node.troubles().isEmpty(); waited += POLL_MILLIS) {
       if (waited > TIMEOUT.toMillis()) {
-        throw new UnavailableException("a trial node does not get ready: " + node.troubles());
+        throw new UnavailableException(
+            "a node of the warm-up swarm did not become ready: " + node.troubles());
       }
       Thread.sleep(POLL_MILLIS);
     }

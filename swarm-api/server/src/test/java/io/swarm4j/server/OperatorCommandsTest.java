@@ -64,7 +64,7 @@ class OperatorCommandsTest {
       assertThat(api.hosts()).hasSize(1);
       assertThat(run("doctor", "--engine", socket)).isEqualTo("1 this node is in no swarm");
       assertThat(run("backup", "--engine", socket, file.toString()))
-          .startsWith("1 the node refuses: This node is not part of a swarm.");
+          .startsWith("1 the node rejected the request: This node is not part of a swarm.");
 
       node.init();
       node.swarm().services().create(ServiceSpec.of("web", "app"));
@@ -78,7 +78,8 @@ class OperatorCommandsTest {
       assertThat(run("explain", "--engine", socket, "web.1"))
           .startsWith("0 web.1: should run; is running on m1; nothing is left to do");
       assertThat(run("explain", "--engine", socket, "no/such thing"))
-          .isEqualTo("1 the node refuses: node, service or task no/such thing not found");
+          .isEqualTo(
+              "1 the node rejected the request: node, service or task no/such thing not found");
       assertThat(run("finish-upgrade", "--engine", socket)).startsWith("0 the swarm is at ");
       saved = run("backup", "--engine", socket, file.toString());
     }
@@ -102,7 +103,7 @@ class OperatorCommandsTest {
       services.create(web);
       assertThat(run("promote", "--engine", socket, "web"))
           .isEqualTo(
-              "1 the node refuses: service web holds no release to promote: update the service first");
+              "1 the node rejected the request: service web holds no release to promote: update the service first");
 
       services.apply(web.withEnv("VERSION", "2"));
       assertThat(run("explain", "--engine", socket, "web")).contains("swarm4j promote web");
@@ -179,7 +180,7 @@ class OperatorCommandsTest {
   void aWrongOptionIsNotHiddenByTheListOfAll() {
     assertThat(run("node", "--init", "--runtime=dokcer"))
         .isEqualTo(
-            "2 Invalid value for option '--runtime': 'dokcer' is none of in-jvm, process, docker\n"
+            "2 Invalid value for option '--runtime': 'dokcer' is not one of in-jvm, process, docker\n"
                 + "'swarm4j node --help' lists the options.");
     assertThat(run("doktor"))
         .startsWith("2 Unmatched argument at index 0: 'doktor'")
@@ -191,7 +192,8 @@ class OperatorCommandsTest {
     Path empty = folder.resolve("empty");
 
     assertThat(run("node", "--runtime=process", "--data=" + empty, "--dry-run"))
-        .isEqualTo("1 " + empty + " holds no manager; name the data directory of one");
+        .isEqualTo(
+            "1 " + empty + " contains no manager state; specify the data directory of a manager");
   }
 
   @Test
@@ -209,7 +211,8 @@ class OperatorCommandsTest {
         .startsWith("1 '@/nowhere/key' cannot be read")
         .doesNotContain("\tat ");
     assertThat(run("node", "--data", data, "--runtime=process", "--restore=b", "--key=-"))
-        .isEqualTo("1 '-' stands for the variable SWARM_BACKUP_KEY: set it");
+        .isEqualTo(
+            "1 '-' reads the value from the variable SWARM_BACKUP_KEY, which is not set; set it");
   }
 
   @Test
@@ -224,7 +227,9 @@ class OperatorCommandsTest {
         .contains("any other one needs TLS with certificates of clients");
     assertThat(run(with(node, "--monitor-cert=/nowhere/cert.pem")))
         .startsWith("1 ")
-        .contains("/nowhere/cert.pem", "an address, with all of --monitor-cert, ");
+        .contains(
+            "/nowhere/cert.pem",
+            "an address, together with either all or none of --monitor-cert, ");
     assertThat(data).doesNotExist();
   }
 
@@ -257,11 +262,14 @@ class OperatorCommandsTest {
     assertThat(run(with(node, "--restore=" + file)))
         .startsWith("1 ")
         .contains("--key is missing", "the key that was printed with the backup " + file);
-    assertThat(run(with(node, key))).contains("--key", "--restore FILE with it, or neither");
+    assertThat(run(with(node, key))).contains("--key", "--restore FILE together with --key");
     assertThat(run(with(with(node, key), "--restore=" + file)))
-        .isEqualTo("1 " + file + " is no backup of a swarm; name the file that was written as one");
+        .isEqualTo(
+            "1 "
+                + file
+                + " is not a backup of a swarm; specify a file that was written by a backup");
     assertThat(run(with(with(node, key), "--restore=/nowhere/backup")))
-        .isEqualTo("1 there is no backup /nowhere/backup; name a file that exists");
+        .isEqualTo("1 the backup /nowhere/backup does not exist; specify an existing file");
   }
 
   private static String[] with(String[] arguments, String more) {

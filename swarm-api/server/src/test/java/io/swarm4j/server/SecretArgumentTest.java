@@ -20,6 +20,6 @@ class SecretArgumentTest {
   @Test
   void aVariableThatIsNotSetIsNamed() {
     assertThatThrownBy(() -> SecretArgument.read("-", "SWARM_UNLOCK_KEY", Map.of()))
-        .hasMessageContaining("SWARM_UNLOCK_KEY: set it");
+        .hasMessageContaining("SWARM_UNLOCK_KEY, which is not set; set it");
   }
 }

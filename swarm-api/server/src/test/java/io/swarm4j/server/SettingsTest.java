@@ -94,7 +94,7 @@ class SettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "members = a, b|2 have no quorum",
+        "members = a, b|2 members lose their quorum",
         "members = a, b, a|each value once",
         "members-dns = managers|COUNT@NAME",
         "members = a, b, c;init = true|'init' excludes 'members'"
@@ -264,9 +264,9 @@ class SettingsTest {
 
     assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
         .hasMessageContaining("node.conf:2: ")
-        .hasMessageContaining("'-5' is no number of seconds such as 60")
+        .hasMessageContaining("'-5' is not a whole number of seconds, such as 60")
         .hasMessageEndingWith(
-            file + ":3: 'join' excludes 'init', which " + file + ":1 has; remove one of them");
+            file + ":3: 'join' excludes 'init', which " + file + ":1 sets; remove one of them");
   }
 
   @Test
@@ -295,15 +295,18 @@ class SettingsTest {
         .asInstanceOf(InstanceOfAssertFactories.list(String.class))
         .satisfiesExactly(
             line ->
-                assertThat(line).startsWith("1: unknown setting 'lisen'; there are advertise, "),
+                assertThat(line)
+                    .startsWith("1: unknown setting 'lisen'; the known settings are advertise, "),
             line -> assertThat(line).startsWith("2: ").contains("here:99999"),
             line -> assertThat(line).startsWith("3: ").contains("podman"),
             line -> assertThat(line).startsWith("4: ").contains("m 1"),
-            line -> assertThat(line).isEqualTo("6: 'init' is true or false, not 'yes'"),
+            line -> assertThat(line).isEqualTo("6: 'init' must be true or false, not 'yes'"),
             line -> assertThat(line).startsWith("7: ").contains("unix:///path/of/socket"),
             line -> assertThat(line).startsWith("8: ").contains("--join"),
             line -> assertThat(line).startsWith("9: expected NAME = VALUE"),
-            line -> assertThat(line).isEqualTo("11: 'data' stands in line 10 already"),
+            line ->
+                assertThat(line)
+                    .isEqualTo("11: 'data' is already set in line 10; remove one of the lines"),
             line -> assertThat(line).startsWith("12: unknown setting 'restore'"),
             line -> assertThat(line).startsWith("the variable SWARM_ROLE: ").contains("boss"));
   }

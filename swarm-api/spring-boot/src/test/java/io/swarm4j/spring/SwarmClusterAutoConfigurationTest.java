@@ -116,7 +116,7 @@ class SwarmClusterAutoConfigurationTest {
       delimiter = '|',
       value = {
         "swarm4j.cluster.members=|swarm4j.cluster.members",
-        "swarm4j.cluster.members=127.0.0.1:1,127.0.0.1:5|2 have no quorum",
+        "swarm4j.cluster.members=127.0.0.1:1,127.0.0.1:5|2 members lose their quorum",
         "swarm4j.cluster.member=127.0.0.1:1|swarm4j.cluster.member; did you mean swarm4j.cluster.members?",
         "swarm4j.cluster.secrte=too short|did you mean swarm4j.cluster.secret?",
         "swarm4j.cluster.data-directory=/a|did you mean swarm4j.data-directory?",

@@ -213,7 +213,7 @@ public record AddressSelection(
                 Fault.Code.MISSING,
                 "SwarmNode.advertise",
                 "",
-                "the address that other nodes reach, one of "
+                "the address at which other nodes can reach this node, one of "
                     + usable
                     + ": could not choose an IP address to advertise since this system has"
                     + " multiple addresses")));

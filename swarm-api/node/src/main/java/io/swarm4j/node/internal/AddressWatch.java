@@ -96,7 +96,7 @@ final class AddressWatch {
       compare(host.get());
       skipped = 0;
     } catch (SwarmException failed) {
-      LOG.debug("the addresses of the host are looked at again", failed);
+      LOG.debug("the addresses of the host could not be read; the check will be repeated", failed);
     }
   }
 
@@ -143,7 +143,7 @@ final class AddressWatch {
         + " no longer has the node's address "
         + address
         + (present.usable().isEmpty() ? "" : ", only " + String.join(", ", present.usable()))
-        + "; give it back, or restart the node with the new one in the setting "
+        + "; restore the address, or restart the node with its new address in the setting "
         + setting;
   }
 }

@@ -57,7 +57,8 @@ record HostAddresses(
       }
     } catch (SocketException unknown) {
       throw new UnavailableException(
-          "the addresses of this machine cannot be read; name the one to advertise", unknown);
+          "the addresses of this machine cannot be read; specify the address to advertise",
+          unknown);
     }
     return new HostAddresses(all, links, HostAddresses::source);
   }

@@ -427,7 +427,8 @@ public final class ManagerPart implements AutoCloseable {
               return other || manager.isLeading()
                   ? CompletableFuture.completedFuture(null)
                   : CompletableFuture.failedFuture(
-                      new UnavailableException("this manager still reads its log"));
+                      new UnavailableException(
+                          "this manager is still replaying its log; try again"));
             });
   }
 
@@ -544,7 +545,8 @@ public final class ManagerPart implements AutoCloseable {
       try {
         work.execute(group::remember);
       } catch (RejectedExecutionException closing) {
-        LOG.debug("not remembered, for this manager ends: {}", id);
+        LOG.debug(
+            "the address of manager {} was not saved, because this manager is shutting down", id);
       }
     }
   }
@@ -658,7 +660,8 @@ public final class ManagerPart implements AutoCloseable {
         return manager.isLeading()
             ? Status.PERMISSION_DENIED.withDescription(
                 "Permission denied: node " + caller.node() + NodeProtocol.REMOVED)
-            : Status.UNAVAILABLE.withDescription("this manager does not know the caller yet");
+            : Status.UNAVAILABLE.withDescription(
+                "this manager does not know the calling node yet; try again");
       }
       boolean manages = caller.role() == NodeRole.MANAGER && node.role() == NodeRole.MANAGER;
       return asManager && !manages

@@ -70,7 +70,7 @@ final class ManagerSupervisor {
           throw new UnavailableException(
               "this node cannot be a manager at "
                   + part.whereabouts().raft()
-                  + ", where other managers look for it: "
+                  + ", the address at which the other managers must reach it: "
                   + late.getMessage(),
               late);
         }
@@ -104,11 +104,12 @@ final class ManagerSupervisor {
                 return;
               }
               if (Waiting.cause(failure) instanceof DuplicateNodeException duplicate) {
-                LOG.error("this manager takes no part: {}", duplicate.getMessage());
+                LOG.error("this node stops acting as a manager: {}", duplicate.getMessage());
                 roles.execute(node::stopManaging);
               } else {
                 LOG.warn(
-                    "this manager does not take part yet: {}", Waiting.cause(failure).getMessage());
+                    "this manager has not joined the group of managers yet, and will retry: {}",
+                    Waiting.cause(failure).getMessage());
                 agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
               }
             });
@@ -128,7 +129,7 @@ final class ManagerSupervisor {
       if (node.isClosed()) {
         return;
       }
-      LOG.warn("this node cannot be a manager yet, next try in {}", ANNOUNCE_RETRY, failed);
+      LOG.warn("this node cannot become a manager yet; retrying in {}", ANNOUNCE_RETRY, failed);
       roles.schedule(ANNOUNCE_RETRY, () -> promote(group));
     }
   }

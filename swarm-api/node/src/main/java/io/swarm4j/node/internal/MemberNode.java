@@ -598,11 +598,11 @@ public final class MemberNode implements AutoCloseable {
     if (part != null) {
       part.logTrouble().ifPresent(found::add);
       if (part.leader() == null) {
-        found.add("no manager leads the swarm, as far as this one knows");
+        found.add("no manager leads the swarm, as far as this manager knows");
       }
     }
     if (!agent.hasSession()) {
-      found.add("this node has no session with the manager that leads");
+      found.add("this node has no session with the leader");
     }
     return found;
   }
@@ -723,7 +723,7 @@ public final class MemberNode implements AutoCloseable {
     try {
       agent.shutDown(limit).toCompletableFuture().get(most.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException stubborn) {
-      LOG.warn("not all tasks have ended within {}", most);
+      LOG.warn("some tasks of this node did not stop within {}", most);
     } catch (InterruptedException hurry) {
       Thread.currentThread().interrupt();
     }

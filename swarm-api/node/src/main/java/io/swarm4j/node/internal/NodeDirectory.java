@@ -133,7 +133,7 @@ public final class NodeDirectory implements AutoCloseable {
               + path
               + ": "
               + FileErrors.reason(unwritable, path)
-              + "; choose another one, or give the user who runs this process the right to",
+              + "; choose another directory, or give the user who runs this process write access",
           unwritable);
     }
   }
@@ -247,7 +247,8 @@ public final class NodeDirectory implements AutoCloseable {
     String managers = read.getProperty("managers");
     String hostname = read.getProperty("hostname");
     if (managers == null || hostname == null || !"1".equals(read.getProperty("format"))) {
-      throw damaged(file, new IOException("it is not complete, or of a later version"));
+      throw damaged(
+          file, new IOException("the file is incomplete, or was written by a newer version"));
     }
     return new Memory(
         hostname,
@@ -292,8 +293,9 @@ public final class NodeDirectory implements AutoCloseable {
                 + remains
                 + " but no "
                 + STATE
-                + ": if an init or a join was interrupted here, delete certificate.pem, roots.pem and raft, and repeat it;"
-                + " if files were lost, restore them from a backup; if it is the application's, give it another name");
+                + ": if an init or a join was interrupted here, delete certificate.pem, roots.pem"
+                + " and raft, and repeat it; if files were lost, restore them from a backup; if"
+                + " that file belongs to your application, rename it");
       }
     }
     DataDirectories.requireNoState(path, STATE);
@@ -313,7 +315,7 @@ public final class NodeDirectory implements AutoCloseable {
         throw new StorageException(
             log()
                 + " is missing, or lacks the file member, although this node is a manager; restore"
-                + " it from a backup, or empty the data directory and let the node join anew");
+                + " it from a backup, or empty the data directory and let the node join again");
       }
     } catch (IOException unreadable) {
       throw damaged(log(), unreadable);
@@ -333,7 +335,7 @@ public final class NodeDirectory implements AutoCloseable {
       }
     }
     if (!sealed.isEmpty()) {
-      throw new SwarmException("the node's key is sealed with another unlock key");
+      throw new SwarmException("the node's private key is encrypted with a different unlock key");
     }
     return Certificates.parseKey(text);
   }
@@ -381,7 +383,7 @@ public final class NodeDirectory implements AutoCloseable {
         file
             + " cannot be read: "
             + cause.getMessage()
-            + "; restore it from a backup, or empty the data directory and let the node join anew",
+            + "; restore it from a backup, or empty the data directory and let the node join again",
         cause);
   }
 
@@ -503,7 +505,7 @@ public final class NodeDirectory implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException failed) {
-      throw new StorageException("cannot give back the data directory " + path, failed);
+      throw new StorageException("cannot release the lock on the data directory " + path, failed);
     }
   }
 }

@@ -73,9 +73,10 @@ record PeerCheck(NodeId self, Supplier<View> states, Time time) {
       return new Difference(
           "data path to node " + node + " at " + address,
           "open",
-          "no connection from here (" + failed.getMessage() + ")",
-          "open that TCP port; if the address is not of that node's host and not translated to it,"
-              + " restart the node with the right one in the setting advertise or data-path-addr");
+          "this node cannot connect to it (" + failed.getMessage() + ")",
+          "open that TCP port; if the address neither belongs to that node's host nor is forwarded"
+              + " to it, restart that node with the correct address in the setting advertise or"
+              + " data-path-addr");
     }
   }
 }

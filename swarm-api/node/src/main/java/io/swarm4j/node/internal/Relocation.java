@@ -41,7 +41,10 @@ public final class Relocation {
     }
     String advertised = before.inUse().advertisedHost();
     if (advertised != null && !advertised.equals(now.inUse().advertisedHost())) {
-      LOG.info("this node moves from {} to {}", advertised, now.inUse().advertisedHost());
+      LOG.info(
+          "the advertised address of this node changes from {} to {}",
+          advertised,
+          now.inUse().advertisedHost());
     }
     if (!now.equals(stored)) {
       directory.save(now);

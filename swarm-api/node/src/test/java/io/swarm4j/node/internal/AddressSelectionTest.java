@@ -185,8 +185,7 @@ class AddressSelectionTest {
     check(2);
     assertThat(watch.troubles())
         .containsExactly(
-            "the host of node w1 no longer has the node's address 10.0.0.1, only 10.0.0.22; give it"
-                + " back, or restart the node with the new one in the setting advertise");
+            "the host of node w1 no longer has the node's address 10.0.0.1, only 10.0.0.22; restore the address, or restart the node with its new address in the setting advertise");
 
     host = host("eth0=10.0.0.1");
     check(1);

@@ -69,8 +69,8 @@ public record FormationFile(Path directory) {
           file()
               + " cannot be read: "
               + failed.getMessage()
-              + "; if this member has been part of a formed cluster, delete the file, else empty the"
-              + " data directory",
+              + "; if this member has been part of a formed cluster, delete the file; otherwise"
+              + " empty the data directory",
           failed);
     }
   }

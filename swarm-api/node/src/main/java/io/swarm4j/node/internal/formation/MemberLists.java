@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  */
 public final class MemberLists {
   private static final String SIZES =
-      "1, or 3 or more members: 2 have no quorum as soon as either is down";
+      "1 member, or 3 or more members, because 2 members lose their quorum as soon as either is"
+          + " down";
 
   private MemberLists() {}
 
@@ -33,7 +34,7 @@ public final class MemberLists {
           !parsed.contains(next),
           "members",
           each + " and " + next,
-          "ports that are further apart: a member also listens on the port after its own");
+          "ports that are further apart, because a member also listens on the port after its own");
     }
     check.orThrow();
     return MemberList.of(parsed.stream().map(HostPort::toString).toList());
@@ -59,7 +60,7 @@ public final class MemberLists {
             parsed.port() != 0 && !parsed.host().matches("0\\.0\\.0\\.0|::|.*[,/*].*"),
             "members",
             text,
-            "the address at which the others reach one member, such as 10.0.0.7:2377")
+            "the address at which the other members can reach a member, such as 10.0.0.7:2377")
         .orThrow();
     return parsed;
   }
@@ -115,7 +116,7 @@ public final class MemberLists {
           .distinct()
           .toList();
     } catch (UnknownHostException unknown) {
-      throw new UnavailableException("the name does not resolve", unknown);
+      throw new UnavailableException("the DNS name of the members does not resolve", unknown);
     }
   }
 }

@@ -70,7 +70,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
       present = connection(address);
     }
     if (former != null && former != present) {
-      former.end("another manager leads");
+      former.end("another manager has become the leader");
     }
     return present;
   }
@@ -80,7 +80,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
       throw new UnavailableException(
           closed
               ? "this manager is closed"
-              : "no manager leads the swarm that this one knows of; try again");
+              : "no manager leads the swarm, as far as this manager knows; try again");
     }
     Connection present = current;
     if (present == null || present.ended || !present.address.equals(address)) {
@@ -131,7 +131,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
         send(new ToStream(id, node, open));
       }
       if (ended) {
-        handle(id, lost("the way to the leader at " + address + " broke"));
+        handle(id, lost("the connection to the leader at " + address + " was lost"));
       }
       return part -> say(id, node, part);
     }

@@ -118,8 +118,8 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     List<Subnet> pools = settings.cluster().addressPools();
     if (plan.isLeased() && !pools.equals(ClusterSpec.DEFAULT.addressPools())) {
       LOG.warn(
-          "the address pools {} have no effect: the networks of this node have loopback addresses,"
-              + " which meet no others",
+          "the address pools {} have no effect, because the networks of this node use loopback"
+              + " addresses, which cannot conflict with other networks",
           pools);
     }
   }

@@ -54,7 +54,8 @@ public final class DataPlanes {
                   Fault.Code.INVALID,
                   "SwarmNode." + setting,
                   host,
-                  "an IP address, a network interface of this host, or a name that is known here")));
+                  "an IP address, a network interface of this host, or a host name that this host"
+                      + " can resolve")));
     }
   }
 
@@ -69,8 +70,8 @@ public final class DataPlanes {
     requireNoOther(settings, given);
     if (settings.runtime().network() == null && given.isEmpty() && LoopbackLease.isSupported()) {
       throw new ConflictException(
-          "the kernels of this swarm's nodes carry its networks: start this node with the kernel's"
-              + " data plane, too (--runtime docker --data-plane kernel)");
+          "this swarm uses the kernel data plane; start this node with the kernel data plane, too"
+              + " (--runtime docker --data-plane kernel)");
     }
   }
 
@@ -82,8 +83,9 @@ public final class DataPlanes {
   public static void requireNoOther(NodeSettings settings, String given) {
     if (settings.runtime().network() != null && !given.isEmpty()) {
       throw new ConflictException(
-          "this swarm carries its networks in user space, as its first manager was told to: start"
-              + " this node without the kernel's data plane (--data-plane user-space)");
+          "this swarm uses the user-space data plane, which was chosen when its first manager"
+              + " started; start this node with the user-space data plane, too (--data-plane"
+              + " user-space)");
     }
   }
 }

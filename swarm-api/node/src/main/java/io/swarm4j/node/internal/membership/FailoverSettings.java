@@ -77,7 +77,7 @@ public final class FailoverSettings implements Reconciler {
     if (concerned.stream().allMatch(node -> Objects.equals(settingOf(node), present))) {
       return "";
     }
-    return "the nodes differ in their setting failover ("
+    return "the nodes have different failover settings ("
         + concerned.stream()
             .map(node -> node.hostname() + ": " + text(settingOf(node)))
             .sorted()

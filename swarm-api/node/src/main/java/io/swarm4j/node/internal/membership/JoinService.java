@@ -163,8 +163,8 @@ public final class JoinService {
     }
     if (found == null) {
       throw new PermissionDeniedException(
-          "A valid join token is necessary to join this cluster: this one was replaced or used up; a"
-              + " manager prints the present one");
+          "A valid join token is necessary to join this cluster: this token has been rotated or"
+              + " used up; get the current token from a manager");
     }
     return found;
   }
@@ -212,7 +212,8 @@ public final class JoinService {
   public static Authority authority(State state) {
     Authority authority = state.cluster().authority();
     if (authority == null) {
-      throw new UnavailableException("this manager does not know the swarm yet");
+      throw new UnavailableException(
+          "this manager has not loaded the state of the swarm yet; try again");
     }
     return authority;
   }

@@ -113,7 +113,7 @@ public final class Joining {
           "this node cannot join with the availability "
               + availability.name().toLowerCase(Locale.ROOT)
               + ": the leader has an earlier version, which admits every node as active. Upgrade"
-              + " the managers, or change the availability when the node has joined");
+              + " the managers, or change the availability after the node has joined");
     }
     return joined;
   }
@@ -132,10 +132,11 @@ public final class Joining {
               joined.managers(),
               calls -> {},
               calls -> calls.call(NodeProtocol.LEAVE, request, TAKE_BACK_LIMIT));
-      LOG.debug("taken back with revision {}", done.revision());
+      LOG.debug("the failed join was withdrawn at revision {}", done.revision());
     } catch (RuntimeException unheard) {
       LOG.warn(
-          "no manager heard that this node did not join; remove it there: {}",
+          "no manager could be notified that this node failed to join; remove the node on a"
+              + " manager: {}",
           unheard.getMessage());
     }
   }
@@ -189,7 +190,8 @@ public final class Joining {
       over.await();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while a manager was asked", stop);
+      throw new UnavailableException(
+          "the thread was interrupted while it waited for a manager", stop);
     }
     return await(stage);
   }

@@ -217,7 +217,9 @@ public final class ManagerGroup {
             port <= HostPort.HIGHEST,
             "listen",
             settings.listen(),
-            "a port below " + HostPort.HIGHEST + ", since a manager's log takes the next one")
+            "a port below "
+                + HostPort.HIGHEST
+                + ", because a manager uses the next port for its Raft log")
         .orThrow();
     return Advertised.address(settings, port).withPort(port);
   }

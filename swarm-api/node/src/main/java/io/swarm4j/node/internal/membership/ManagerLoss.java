@@ -40,7 +40,7 @@ public record ManagerLoss(int all, int left) {
     if (isTotal()) {
       return "Removing the last manager erases all current state of the swarm.";
     }
-    String remedy = "Demote it on another manager first.";
+    String remedy = "Demote this node on another manager first.";
     return left * 2 > all
         ? remedy
         : "Removing this node leaves "

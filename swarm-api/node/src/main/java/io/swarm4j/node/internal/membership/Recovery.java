@@ -53,7 +53,8 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   private KeyVault vault(NodeDirectory directory) {
     if (!Files.exists(directory.log())) {
       throw new NotFoundException(
-          settings.directory() + " holds no manager; name the data directory of one");
+          settings.directory()
+              + " contains no manager state; specify the data directory of a manager");
     }
     return KeyVault.open(directory.log(), directory.unlockKey());
   }
@@ -92,7 +93,9 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     Authority authority = cluster.authority();
     if (authority == null) {
       throw new ConflictException(
-          file + " is the state of an embedded swarm; a node that is a process has no use for it");
+          file
+              + " is a backup of an embedded swarm, which cannot be restored on a node process;"
+              + " specify a backup that a node process has written");
     }
     NodeIdentity identity =
         new NodeIdentity(new Ids(Chance.secure()).node(), NodeRole.MANAGER, cluster.id());
@@ -108,7 +111,8 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
         directory -> {
           if (directory.memory() != null) {
             throw new ConflictException(
-                settings.directory() + " holds a node already; restore into an empty directory");
+                settings.directory()
+                    + " already contains the state of a node; restore into an empty directory");
           }
           RaftRecovery.restore(state, directory.log(), identity.node().toString(), settings.time());
           directory.save(

@@ -169,7 +169,7 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
           // zlib verifies that this is the dictionary that the leader used.
           inflater.setDictionary(dictionary(bases));
         } else if (length == 0 && !inflater.finished()) {
-          throw new DataFormatException("it ends early");
+          throw new DataFormatException("the compressed data is truncated");
         }
       }
       FORMAT.decodeAll(plain.toByteArray(), reader);

@@ -123,11 +123,14 @@ public final class SavedNetworkState implements AutoCloseable {
       byte[] clear = seal.open(ByteBuffer.wrap(Files.readAllBytes(file)), machine);
       if (FORMAT.parse(new ByteArrayInputStream(clear)) instanceof Reachable last
           && state.beginWith(REVISION, last.puts())) {
-        LOG.info("names and addresses are those last known, until a manager answers");
+        LOG.info("this node uses its saved service names and addresses until it reaches a manager");
       }
     } catch (IOException | SwarmException | StatusRuntimeException unfit) {
-      LOG.info("{} is from before the machine's start, or damaged; waiting for a manager", file);
-      LOG.debug("it is not used", unfit);
+      LOG.info(
+          "the saved network state in {} is damaged, or older than the last reboot; waiting for a"
+              + " manager",
+          file);
+      LOG.debug("the saved network state is ignored", unfit);
     }
   }
 
@@ -142,7 +145,11 @@ public final class SavedNetworkState implements AutoCloseable {
       failing = false;
     } catch (IOException unwritable) {
       if (!failing) {
-        LOG.warn("cannot write {}: {}; tasks may find no names after a crash", file, unwritable);
+        LOG.warn(
+            "cannot write {}: {}; after a crash of this node, its tasks may be unable to resolve"
+                + " service names until it reaches a manager",
+            file,
+            unwritable);
       }
       failing = true;
     }

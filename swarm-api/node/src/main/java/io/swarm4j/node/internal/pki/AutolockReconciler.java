@@ -109,7 +109,9 @@ public final class AutolockReconciler {
     try {
       underWay.get(LAST_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException failed) {
-      LOG.warn("this manager's disk is not locked as it should be; its next start locks it");
+      LOG.warn(
+          "the autolock setting could not be applied to this manager's files; it will be applied at"
+              + " the next start");
     } catch (InterruptedException hurry) {
       Thread.currentThread().interrupt();
     }
@@ -121,7 +123,9 @@ public final class AutolockReconciler {
     }
     if (failure != null) {
       LOG.error(
-          "this manager's disk is not locked as it should be, next try in {}", RETRY, failure);
+          "the autolock setting could not be applied to this manager's files; retrying in {}",
+          RETRY,
+          failure);
       manager.loop().schedule(RETRY, this::again);
       return;
     }

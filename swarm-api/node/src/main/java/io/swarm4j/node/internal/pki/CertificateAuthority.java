@@ -126,13 +126,18 @@ public final class CertificateAuthority {
             given.size() == 1,
             "root",
             given.size() + " certificates",
-            "one: the desired CA certificate cannot contain multiple certificates")
-        .that(root.getBasicConstraints() >= 0, "root", root.getSubjectX500Principal(), "a CA")
+            "a single certificate: the desired CA certificate cannot contain multiple certificates")
+        .that(
+            root.getBasicConstraints() >= 0,
+            "root",
+            root.getSubjectX500Principal(),
+            "a CA certificate")
         .that(
             root.getNotAfter().toInstant().isAfter(time.now().plus(MIN_ROOT_LIFE)),
             "root",
             root.getNotAfter().toInstant(),
-            "a year or more of life: CA certificate expires too soon")
+            "a certificate that is valid for at least another year: CA certificate expires too"
+                + " soon")
         .that(
             key instanceof ECKey || key.getAlgorithm().equals("RSA"),
             "key",
@@ -205,7 +210,7 @@ public final class CertificateAuthority {
           .build(signer(pair.getPrivate()))
           .getEncoded();
     } catch (OperatorCreationException | IOException unfit) {
-      throw new SwarmException("a certificate request cannot be made", unfit);
+      throw new SwarmException("the certificate request cannot be created", unfit);
     }
   }
 
@@ -322,7 +327,7 @@ public final class CertificateAuthority {
       }
       return new JcaX509CertificateConverter().getCertificate(builder.build(signer(issuerKey)));
     } catch (CertIOException | GeneralSecurityException | OperatorCreationException unfit) {
-      throw new SwarmException("a certificate cannot be made", unfit);
+      throw new SwarmException("the certificate cannot be created", unfit);
     }
   }
 

@@ -44,7 +44,8 @@ public final class ClusterSecret {
           "(@|file:|classpath:)?(~|\\.{1,2}|[A-Za-z]:)?[/\\\\][\\w./\\\\-]+|(@|file:|classpath:)[a-z0-9./_-]+|([a-z_-]+/)+[a-z._-]+");
   private static final Pattern VARIABLE =
       Pattern.compile(
-          "\\$([A-Z_][A-Z0-9_]*|[a-z_]+)|%\\w+%|.*(\\$\\{[\\w.:-]+}|\\$\\([\\w ./<-]+\\)|\\{\\{[\\w .|-]+}}).*");
+          "\\$([A-Z_][A-Z0-9_]*|[a-z_]+)|%\\w+%|.*(\\$\\{[\\w.:-]+}|\\$\\([\\w ./<-]+\\)|\\{\\{[\\w"
+              + " .|-]+}}).*");
 
   private final List<SecretKeySpec> keys;
 
@@ -113,13 +114,15 @@ public final class ClusterSecret {
             && !(secret.matches("[A-Za-z0-9/]*[A-Z][A-Za-z0-9/]*") && !new File(secret).exists());
     if (path || new File(secret).isFile()) {
       return Optional.of(
-          "looks like the name of a file, and that name is the secret now. To read the file,"
-              + " write @ before its name in node.conf or an option; in Java and Spring, pass its content");
+          "looks like a file name, and the name itself is being used as the secret. To use the"
+              + " content of the file, write @ before its name in node.conf or an option; in Java"
+              + " and Spring, pass the content itself");
     }
     return VARIABLE.matcher(secret).matches()
         ? Optional.of(
-            "looks like a variable that was not expanded, and that text is the secret now. Pass"
-                + " its value; node.conf has no variables, but takes @FILE")
+            "looks like a variable that was not expanded, and that text itself is being used as the"
+                + " secret. Pass the value of the variable; node.conf does not expand variables,"
+                + " but accepts @FILE")
         : Optional.empty();
   }
 
@@ -182,7 +185,9 @@ public final class ClusterSecret {
       }
       return new Payload(mac.doFinal());
     } catch (GeneralSecurityException missing) {
-      throw new SwarmException("this JVM cannot prove the cluster's secret", missing);
+      throw new SwarmException(
+          "this JVM cannot compute the HMAC that proves knowledge of the cluster's secret",
+          missing);
     }
   }
 }

@@ -32,7 +32,8 @@ public final class MissingKeys implements Supplier<KeyRing> {
   public KeyRing get() {
     LeaderCalls way = calls;
     if (way == null) {
-      throw new UnavailableException("this manager cannot ask for data keys yet");
+      throw new UnavailableException(
+          "this manager is still starting, and cannot request the log's encryption keys yet");
     }
     byte[] request = CertificateAuthority.request(CertificateAuthority.newKey());
     try {
@@ -42,12 +43,12 @@ public final class MissingKeys implements Supplier<KeyRing> {
               .join();
       Group group = certified.group();
       if (group == null) {
-        throw new UnavailableException("this node is no manager any more");
+        throw new UnavailableException("this node is no longer a manager");
       }
       return KeyRing.parse(group.keys().bytes());
     } catch (CompletionException failed) {
       throw new UnavailableException(
-          "data keys that this manager has missed could not be had: "
+          "this manager could not fetch the log's current encryption keys from the leader: "
               + Waiting.cause(failed).getMessage(),
           failed);
     }

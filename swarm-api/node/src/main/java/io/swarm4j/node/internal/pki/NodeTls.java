@@ -139,7 +139,7 @@ public final class NodeTls {
       throws CertificateException {
     if (swarm != null && !peer.cluster().equals(swarm)) {
       throw new CertificateException(
-          "it belongs to swarm " + peer.cluster() + ", this node to " + swarm);
+          "it belongs to swarm " + peer.cluster() + ", but this node belongs to swarm " + swarm);
     }
     if (peer.role() != NodeRole.MANAGER) {
       throw new CertificateException("node " + peer.node() + " is not a manager");
@@ -358,7 +358,7 @@ public final class NodeTls {
       certificates.judge(chain);
       if (!standing.apply(chain[0]).getAsBoolean()) {
         throw new CertificateException(
-            "node " + NodeIdentity.of(chain[0]).node() + " is no manager of this swarm any more");
+            "node " + NodeIdentity.of(chain[0]).node() + " is no longer a manager of this swarm");
       }
     }
   }

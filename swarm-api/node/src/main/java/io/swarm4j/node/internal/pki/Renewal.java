@@ -144,7 +144,7 @@ public final class Renewal implements AutoCloseable {
 
   private void failed(Throwable failure) {
     LOG.warn(
-        "the certificate, which ends at {}, could not be renewed; next try in {}: {}",
+        "this node's certificate, which expires at {}, could not be renewed; retrying in {}: {}",
         own.credentials().expires(),
         retry,
         failure.getMessage());

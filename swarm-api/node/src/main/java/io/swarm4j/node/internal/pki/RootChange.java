@@ -69,8 +69,8 @@ public final class RootChange implements Reconciler {
     Authority settled = authority.withRotation(null);
     if (SwarmAuthority.signsElsewhere(settled)) {
       throw new ConflictException(
-          "the root cannot be changed: its key, which has to vouch for the new one, is kept by an"
-              + " external authority");
+          "the root certificate cannot be rotated, because its key, which must sign the new root,"
+              + " is kept by an external authority");
     }
     CertificateAuthority present = SwarmAuthority.signer(settled, time);
     return authority.withRotation(
@@ -96,7 +96,7 @@ public final class RootChange implements Reconciler {
       throw new ConflictException(
           "a root with an RSA key needs feature level "
               + RSA_ROOTS
-              + ", which these nodes do not know yet, or cannot be asked: "
+              + ", but these nodes do not support that level or are unreachable: "
               + String.join(", ", lagging)
               + "; upgrade them, or use an EC key");
     }
@@ -178,7 +178,9 @@ public final class RootChange implements Reconciler {
     Cluster cluster = tx.cluster();
     tx.put(
         cluster.withAuthority(new Authority(rotation.root(), rotation.key(), newSecrets(), null)));
-    LOG.info("all nodes have certificates of the new root; join tokens are new");
+    LOG.info(
+        "the root rotation is complete: all nodes have certificates from the new root, and the join"
+            + " tokens have been replaced");
   }
 
   /** Generates new join token secrets, one for workers and one for managers. */

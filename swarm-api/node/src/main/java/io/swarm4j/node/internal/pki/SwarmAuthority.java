@@ -65,8 +65,8 @@ public final class SwarmAuthority implements CertificateIssuer {
 
   private static UnavailableException notGiven() {
     return new UnavailableException(
-        "the root's key is kept by an external authority, which this manager was not given; start"
-            + " it with the same external authority as the others");
+        "the key of the root certificate is kept by an external authority, but this manager has"
+            + " none configured; start it with the same external authority as the other managers");
   }
 
   /**
@@ -96,11 +96,12 @@ public final class SwarmAuthority implements CertificateIssuer {
       throw new UnavailableException("the external authority failed: " + cause, cause);
     } catch (TimeoutException silent) {
       throw new UnavailableException(
-          "the external authority has not signed within " + ANSWER_SECONDS + " s", silent);
+          "the external authority did not sign the certificate within " + ANSWER_SECONDS + " s",
+          silent);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new UnavailableException(
-          "interrupted while the external authority was asked", interrupted);
+          "the thread was interrupted while it waited for the external authority", interrupted);
     }
   }
 

@@ -37,7 +37,7 @@ public record SwarmSecurity(Host host, Time time) {
   }
 
   private static Authority authority(Cluster cluster) {
-    return Objects.requireNonNull(cluster.authority(), "a swarm of processes has an authority");
+    return Objects.requireNonNull(cluster.authority(), "the cluster has no certificate authority");
   }
 
   private Authority authority() {
@@ -91,8 +91,8 @@ public record SwarmSecurity(Host host, Time time) {
         .that(
             !begun.root().equals(Objects.requireNonNull(begun.rotation()).root()),
             "root",
-            "the present root",
-            "another one: cannot update to a cert with an identical key")
+            "the current root certificate",
+            "a different root certificate: cannot update to a cert with an identical key")
         .orThrow();
     return begun;
   }
@@ -111,7 +111,9 @@ public record SwarmSecurity(Host host, Time time) {
   private static UnaryOperator<Cluster> with(UnlockKey fresh) {
     return cluster -> {
       if (cluster.unlockKey() == null) {
-        throw new ConflictException("managers are not locked: there is no key to rotate");
+        throw new ConflictException(
+            "the managers are not locked, so there is no unlock key to rotate; enable autolock"
+                + " first");
       }
       return cluster.withUnlockKey(fresh.payload());
     };

@@ -210,7 +210,11 @@ public final class HostDataPlane implements AutoCloseable {
       RelayServer other =
           new RelayServer(
               nodes.withPort(0).resolve(), own, state::view, connections, settings.time());
-      LOG.info("port {} is taken: other machines reach tasks at {}", usual, other.port());
+      LOG.info(
+          "port {} is in use, so other machines reach the tasks of this node through port {}"
+              + " instead",
+          usual,
+          other.port());
       return other;
     }
   }
@@ -229,9 +233,9 @@ public final class HostDataPlane implements AutoCloseable {
                     + name
                     + " has moved to "
                     + Advertised.address(settings, 0).host()
-                    + ", but opens published ports at "
+                    + ", but still opens its published ports at "
                     + outside.get(0)
-                    + "; restart it");
+                    + "; restart the node");
   }
 
   /**
@@ -317,7 +321,7 @@ public final class HostDataPlane implements AutoCloseable {
     } catch (SwarmException taken) {
       if (!warned && isAlone(view)) {
         warned = true;
-        LOG.warn("this machine does not carry the swarm's network: {}", taken.getMessage());
+        LOG.warn("this node cannot start the data plane of its machine: {}", taken.getMessage());
       }
       return;
     }
@@ -355,7 +359,10 @@ public final class HostDataPlane implements AutoCloseable {
     try {
       return HostPort.parse(address);
     } catch (InvalidSpecException malformed) {
-      LOG.debug("tasks of another machine are not reached: {}", malformed.getMessage());
+      LOG.debug(
+          "the tasks of a node on another machine are unreachable, because its relay address is"
+              + " invalid: {}",
+          malformed.getMessage());
       return null;
     }
   }

@@ -193,7 +193,8 @@ final class RelayClient implements AutoCloseable {
           bind();
         }
       } else {
-        LOG.debug("{} on another machine accepts no connection: {}", place, status);
+        LOG.debug(
+            "the task at {} on another machine does not accept connections: {}", place, status);
         stopListening();
         askLater();
       }
@@ -240,7 +241,11 @@ final class RelayClient implements AutoCloseable {
       listener = null;
       if (!warned) {
         warned = true;
-        LOG.warn("a task on another machine is not reached at {}: {}", place, cause.getMessage());
+        LOG.warn(
+            "a task on another machine is unreachable, because this node cannot listen on the"
+                + " task's address {}: {}",
+            place,
+            cause.getMessage());
       }
       pause = MAX_PAUSE;
       if (!probing) {

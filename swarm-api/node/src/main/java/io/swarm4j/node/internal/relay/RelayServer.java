@@ -124,7 +124,9 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
       return views.get().node(caller.node()) != null
           ? null
           : Status.PERMISSION_DENIED.withDescription(
-              "node " + caller.node() + " is not, or not yet, known as one of this swarm");
+              "node "
+                  + caller.node()
+                  + " is not a member of this swarm, or this node has not learned of it yet");
     }
 
     @Override

@@ -55,7 +55,8 @@ public final class AuditCalls {
     }
     Node.ManagerStatus status = manager.manager();
     if (status == null || status.address().isEmpty()) {
-      return CompletableFuture.completedFuture(silent(manager, "it is not known where it listens"));
+      return CompletableFuture.completedFuture(
+          silent(manager, "the address of the manager is unknown"));
     }
     return client
         .call(HostPort.parse(status.address()), NodeProtocol.AUDIT, new AuditRequest(), limit)

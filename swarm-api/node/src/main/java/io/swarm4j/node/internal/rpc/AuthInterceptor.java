@@ -192,7 +192,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         "no common version of the node protocol: this swarm speaks "
             + spoken
             + ", the caller "
-            + (caller == null ? "did not say" : caller)
+            + (caller == null ? "did not state its versions" : caller)
             + "; upgrade the older of the two");
   }
 

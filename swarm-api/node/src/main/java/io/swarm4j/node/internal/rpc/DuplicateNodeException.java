@@ -14,7 +14,8 @@ public final class DuplicateNodeException extends UnavailableException {
     this(
         "another process holds a session as node "
             + node
-            + "; if its data directory was copied, let one of the two leave and join again");
+            + "; if its data directory was copied, have one of the two processes leave the swarm"
+            + " and join again");
   }
 
   /** Creates the exception from the message that a manager has sent. */

@@ -51,7 +51,8 @@ public final class EarlyCalls {
         .addListener(
             ended -> {
               waiting.removeIf(each -> each == call);
-              call.completeExceptionally(new UnavailableException("the caller has given up"));
+              call.completeExceptionally(
+                  new UnavailableException("the caller has cancelled the request"));
             },
             manager.loop());
     return call;

@@ -77,7 +77,10 @@ public final class GrpcErrors {
       }
       if (isPlain(each)) {
         return new UnavailableException(
-            peer + " does not speak TLS: it is no manager's node API, check the port", each);
+            peer
+                + " does not speak TLS, so it is not the address at which a manager listens for"
+                + " nodes; check the port",
+            each);
       }
     }
     // The remaining lines contain only Netty's debugging details.

@@ -167,10 +167,10 @@ public record ManagerRpcService(
   private Node requireManager(Transaction tx, NodeId caller) {
     Node node = tx.node(caller);
     if (node == null || node.role() != NodeRole.MANAGER) {
-      throw new PermissionDeniedException("node " + caller + " is no manager of this swarm");
+      throw new PermissionDeniedException("node " + caller + " is not a manager of this swarm");
     }
     if (node.spec().role() != NodeRole.MANAGER) {
-      throw new PermissionDeniedException("node " + caller + " is to be a worker");
+      throw new PermissionDeniedException("node " + caller + " is being demoted to a worker");
     }
     return node;
   }

@@ -134,8 +134,10 @@ public final class MeetClient implements AutoCloseable {
     return switch (status.getCode()) {
       case OK, UNAUTHENTICATED ->
           new PermissionDeniedException(
-              "it has another secret than this member: configure the same on all");
-      case UNIMPLEMENTED -> new UnavailableException("it is a node without a list of members");
+              "it has a different cluster secret from this member; configure the same secret on all"
+                  + " members");
+      case UNIMPLEMENTED ->
+          new UnavailableException("it is a node that was started without a list of members");
       case DEADLINE_EXCEEDED ->
           new UnavailableException("no answer within " + LIMIT.toSeconds() + " s");
       default -> new UnavailableException(describe(status));
@@ -148,7 +150,7 @@ public final class MeetClient implements AutoCloseable {
       return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
     }
     if (GrpcErrors.isStranger(cause)) {
-      return "it does not speak TLS: check the port";
+      return "it does not speak TLS; check the port";
     }
     while (cause.getCause() != null) {
       cause = cause.getCause();

@@ -108,7 +108,8 @@ public final class MeetService implements ServerCallHandler<ToMember, FromMember
     if (now.isAfter(quietUntil)) {
       quietUntil = now.plus(WARN_PERIOD);
       LOG.warn(
-          "the caller at {} has another cluster secret than this member, and is refused",
+          "the caller at {} was rejected, because it has a different cluster secret from this"
+              + " member",
           call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
     call.close(Status.UNAUTHENTICATED.withDescription("the secrets differ"), new Metadata());

@@ -44,7 +44,9 @@ final class Outbox<A> {
     if (waiting.size() >= most) {
       close(
           Status.RESOURCE_EXHAUSTED.withDescription(
-              "the node does not read what its manager says: " + most + " messages wait"),
+              "the node is not reading the messages from its manager: "
+                  + most
+                  + " messages are queued"),
           new Metadata());
       return;
     }

@@ -192,7 +192,10 @@ public final class RemoteManagers implements Managers {
     private void report(Status status) {
       switch (status.getCode()) {
         case PERMISSION_DENIED, UNAUTHENTICATED, FAILED_PRECONDITION, INVALID_ARGUMENT ->
-            LOG.warn("manager {} refuses this node: {}", address, status.getDescription());
+            LOG.warn(
+                "manager {} rejected the session of this node: {}",
+                address,
+                status.getDescription());
         default ->
             LOG.debug(
                 "session with manager {} ended: {}",

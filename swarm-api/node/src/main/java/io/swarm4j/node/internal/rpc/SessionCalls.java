@@ -131,7 +131,8 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
         .forEach(
             call ->
                 call.outbox.close(
-                    Status.UNAVAILABLE.withDescription("this manager stops"), new Metadata()));
+                    Status.UNAVAILABLE.withDescription("this manager is shutting down"),
+                    new Metadata()));
   }
 
   /** The server side of one node's session stream. */
@@ -231,7 +232,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       if (speaker != null && !speaker.equals(node.node())) {
         outbox.close(
             Status.PERMISSION_DENIED.withDescription(
-                "node " + node.node() + " must not speak for node " + speaker),
+                "node " + node.node() + " must not send messages on behalf of node " + speaker),
             new Metadata());
         return;
       }

@@ -67,7 +67,7 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
 
     private void open(long id, ToStream message, ToTask.Open open) {
       if (!manager.isLeading()) {
-        String why = "the manager that was asked does not lead the swarm any more";
+        String why = "the manager that received the request is no longer the leader; try again";
         say(id, new FromTask.End(new Outcome.Failed(Cause.NODE_UNREACHABLE, why)));
         return;
       }

@@ -52,7 +52,8 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     if (unfinished.incrementAndGet() > MAX_COUNT) {
       unfinished.decrementAndGet();
       call.close(
-          Status.UNAVAILABLE.withDescription("too many nodes join at a time; try again"),
+          Status.UNAVAILABLE.withDescription(
+              "too many nodes are joining at the same time; try again"),
           new Metadata());
       return new ServerCall.Listener<>() {};
     }
@@ -63,7 +64,7 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
           () ->
               limited.refuse(
                   Status.RESOURCE_EXHAUSTED.withDescription(
-                      "a request to join has at most " + LARGEST_REQUEST + " bytes"));
+                      "a request to join must not exceed " + LARGEST_REQUEST + " bytes"));
     }
     return limited.begin(next, headers);
   }
