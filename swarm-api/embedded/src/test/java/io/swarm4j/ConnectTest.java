@@ -175,7 +175,8 @@ class ConnectTest {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThatThrownBy(() -> services.connect("web", other.getLocalPort()))
           .isInstanceOf(ConnectException.class)
-          .hasMessageContaining("web.1: it is not known to listen on port " + other.getLocalPort());
+          .hasMessageContaining(
+              "web.1: the task is not known to listen on port " + other.getLocalPort());
     }
     assertThat(swarm.usage().total().connections()).isZero();
   }

@@ -346,7 +346,7 @@ class EngineFaultsTest {
           "it is an outage",
           () ->
               next.outage()
-                  .filter(why -> why.contains("containers of a previous incarnation"))
+                  .filter(why -> why.contains("containers from a previous run of this node"))
                   .filter(why -> why.contains("wedged"))
                   .isPresent());
       assertThat(found.toCompletableFuture()).isNotDone();

@@ -165,7 +165,10 @@ public final class Agent implements AutoCloseable {
             loop.execute(
                 () -> {
                   if (failure != null) {
-                    LOG.warn("node {} cannot list its earlier containers", node, failure);
+                    LOG.warn(
+                        "node {} could not recover the containers from its previous run",
+                        node,
+                        failure);
                   } else {
                     containers.forEach(
                         container ->
@@ -333,7 +336,7 @@ public final class Agent implements AutoCloseable {
       if (expelled && runs.isEmpty()) {
         return;
       }
-      LOG.warn("node {} was removed from the swarm, and stops its tasks", node);
+      LOG.warn("node {} was removed from the swarm and is stopping its tasks", node);
       expelled = true;
       List<TaskRun> all = List.copyOf(runs.values());
       runs.clear();
@@ -479,7 +482,7 @@ public final class Agent implements AutoCloseable {
         () -> {
           address = newAddress;
           if (connection.isConnected()) {
-            connection.reconnect("the node has another address");
+            connection.reconnect("the node's address has changed");
           }
         });
   }

@@ -68,7 +68,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
     lock.lock();
     try {
       if (closed || finishing) {
-        throw new RejectedExecutionException("closed");
+        throw new RejectedExecutionException("the executor for blocking work is closed");
       }
       waiting.add(work);
       if (idle.size() >= waiting.size()) {
@@ -89,9 +89,9 @@ public final class BlockingWork implements Executor, AutoCloseable {
         work.run();
       } catch (Throwable fault) {
         if (isClosed()) {
-          LOG.debug("work was interrupted, since what it was for is closed", fault);
+          LOG.debug("a background operation failed after its executor was closed", fault);
         } else {
-          LOG.error("work of a runtime failed", fault);
+          LOG.error("a background operation failed with an unexpected exception", fault);
         }
       }
       // Clear the interrupt flag so that it does not affect the next piece of work.
@@ -117,7 +117,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
         try {
           left = arrived.awaitNanos(left);
         } catch (InterruptedException stray) {
-          LOG.debug("an idle worker was interrupted");
+          LOG.debug("an idle worker thread was interrupted");
         } finally {
           idle.remove(Thread.currentThread());
         }

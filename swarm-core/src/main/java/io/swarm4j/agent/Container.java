@@ -214,7 +214,7 @@ public interface Container {
    * @param files the new files, which are matched to the existing files by kind and target
    */
   default CompletionStage<Void> replaceFiles(List<TaskFile> files) {
-    return unsupported("replaces no files of running tasks");
+    return unsupported("cannot replace the secrets or configs of a running task");
   }
 
   /**
@@ -222,7 +222,7 @@ public interface Container {
    * because the operation is not supported.
    */
   default CompletionStage<Void> signal(String name) {
-    return unsupported("sends no signals");
+    return unsupported("cannot send signals to tasks");
   }
 
   private static <T> CompletionStage<T> unsupported(String what) {
@@ -237,7 +237,7 @@ public interface Container {
    * @param options the options for {@code ps}, such as {@code -ef}. Some runtimes ignore them
    */
   default CompletionStage<ProcessTable> processes(List<String> options) {
-    String text = "the runtime of task " + task() + " tells no processes";
+    String text = "the runtime of task " + task() + " cannot list processes";
     return CompletableFuture.failedFuture(new TaskFailure(new Reason.StartFailed(text), text));
   }
 
@@ -251,7 +251,7 @@ public interface Container {
    * ended.
    */
   default CompletionStage<Interaction> connect(int port, ExecStreams streams) {
-    return unsupported("opens no connections to tasks");
+    return unsupported("cannot open connections to tasks");
   }
 
   /**

@@ -73,7 +73,7 @@ public record ExecSpec(
             Fault.Code.CONTRADICTION,
             "size",
             size,
-            "no size without a terminal (tty)")
+            "a size only for a command with a terminal; set tty, or remove the size")
         .orThrow();
   }
 

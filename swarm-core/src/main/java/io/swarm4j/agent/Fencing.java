@@ -186,7 +186,7 @@ final class Fencing {
     if (guard.run.isLive() && guard.run.isFenced() && !warned) {
       warned = true;
       LOG.warn(
-          "node {}: no leader has renewed its lease of {}; it stops its fenced tasks",
+          "node {} is stopping its fenced tasks because no leader has renewed its lease of {}",
           node,
           FailoverTiming.text(limit(guard.run)));
     }

@@ -96,7 +96,8 @@ final class FollowedCheck implements RunningCheck, Container.HealthListener {
     try {
       follower.close();
     } catch (Exception failure) {
-      LOG.debug("a health check is no longer followed, but not gracefully", failure);
+      LOG.debug(
+          "the subscription to a container's health check could not be closed cleanly", failure);
     }
   }
 }

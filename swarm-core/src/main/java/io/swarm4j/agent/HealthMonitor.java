@@ -108,7 +108,7 @@ final class HealthMonitor implements RunningCheck {
     Instant start = loop.now();
     Duration timeout = or(check.timeout(), DEFAULT_TIMEOUT);
     if (asked != null) {
-      judge(start, new ProbeResult(false, SILENT, "the probe before has not ended"));
+      judge(start, new ProbeResult(false, SILENT, "the previous health probe has not finished"));
       return;
     }
     CompletionStage<ProbeResult> answer = ask(timeout);

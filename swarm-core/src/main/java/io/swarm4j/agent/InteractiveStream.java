@@ -60,7 +60,10 @@ final class InteractiveStream implements TaskStreams.OpenStream {
     Outcome outcome =
         code == null
             ? new Outcome.Failed(
-                Cause.REFUSED, failure == null ? "no exit code" : TaskStreams.text(failure))
+                Cause.REFUSED,
+                failure == null
+                    ? "the runtime did not report an exit code"
+                    : TaskStreams.text(failure))
             : new Outcome.Exited(code);
     outlet.mark(new FromTask.End(outcome));
     if (input != null) {

@@ -56,7 +56,7 @@ final class LogReader implements Runnable {
       try {
         deliver();
       } catch (RuntimeException fault) {
-        LOG.warn("a receiver of log lines failed; its reading ends", fault);
+        LOG.warn("a log reader was closed because reading or delivering a line failed", fault);
         finish();
       }
       answered = wakeUps.addAndGet(-answered);

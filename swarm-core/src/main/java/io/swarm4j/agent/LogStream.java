@@ -66,7 +66,7 @@ final class LogStream implements TaskStreams.OpenStream, LogSink {
     try {
       reading.close();
     } catch (Exception failed) {
-      LOG.debug("a reading could not be closed gracefully", failed);
+      LOG.debug("a log reader could not be closed cleanly", failed);
     }
   }
 }

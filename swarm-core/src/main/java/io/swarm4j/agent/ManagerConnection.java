@@ -180,10 +180,10 @@ final class ManagerConnection {
               backoff.limit(fencing.timing()),
               () -> {
                 backoff.timedOut();
-                lost(mine, "no answer to the registration");
+                lost(mine, "the manager did not answer the registration");
               });
     } catch (RuntimeException unreachable) {
-      LOG.debug("node {}: no manager in reach", node, unreachable);
+      LOG.debug("node {} cannot reach a manager", node, unreachable);
       hangUp();
       retryLater();
     }
@@ -213,14 +213,14 @@ final class ManagerConnection {
     if (which == connection && !hasSession()) {
       backoff.closedAfter(begun.until(MonotonicTime.now(loop)));
     }
-    lost(which, "connection closed");
+    lost(which, "the connection was closed");
   }
 
   private void lost(long which, String why) {
     if (which != connection || closed) {
       return;
     }
-    LOG.debug("node {}: session lost: {}", node, why);
+    LOG.debug("node {} lost its session with the leader: {}", node, why);
     hangUp();
     retryLater();
   }
@@ -341,7 +341,7 @@ final class ManagerConnection {
           connection,
           "the manager leads in term "
               + registered.term()
-              + ", but there was one in "
+              + ", but the node has already seen a leader of term "
               + latestTerm);
       return;
     }

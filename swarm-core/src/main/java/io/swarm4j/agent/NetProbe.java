@@ -87,7 +87,7 @@ public final class NetProbe {
   private static ProbeResult judge(String statusLine) {
     String[] parts = statusLine.split(" ", 3);
     if (parts.length < 2 || !parts[0].startsWith("HTTP/") || !parts[1].matches("\\d{3}")) {
-      return new ProbeResult(false, 1, "not an HTTP answer");
+      return new ProbeResult(false, 1, "the server did not send an HTTP response");
     }
     int status = Integer.parseInt(parts[1]);
     boolean healthy = status >= HEALTHY_FROM && status < HEALTHY_BEFORE;

@@ -59,6 +59,7 @@ final class OutputAttachment implements LogSink, Interaction {
     } catch (Exception failed) {
       outputDone.completeExceptionally(failed);
     }
-    outputDone.completeExceptionally(new IllegalStateException("let go of the task"));
+    outputDone.completeExceptionally(
+        new IllegalStateException("the connection to the task was closed before the task exited"));
   }
 }

@@ -91,7 +91,9 @@ final class Readiness implements HealthChecks.Listener {
     passedChecks = passed;
     status = status.withHealth(checks.health());
     run.report(
-        passed ? status : status.because(new Reason.AwaitingHealth("no successful probe yet"), ""));
+        passed
+            ? status
+            : status.because(new Reason.AwaitingHealth("no health probe has succeeded yet"), ""));
     checks.start();
   }
 
@@ -126,7 +128,7 @@ final class Readiness implements HealthChecks.Listener {
     }
     Integer port = ports == null ? null : ports.awaited();
     Reason closed =
-        port == null ? null : new Reason.AwaitingHealth("it does not listen on port " + port);
+        port == null ? null : new Reason.AwaitingHealth("the task does not listen on port " + port);
     Takeover takeover = run.assignment().task().takeover();
     boolean held = closed != null && takeover != null && takeover.startsFirst();
     TaskStatus status = run.status();

@@ -119,7 +119,10 @@ final class ShutdownReport {
       unheard.forEach(ended -> usage.addAll(meter.ofEnded(ended.task())));
       link.send(new ToManager.Unfit(node, WHY, unheard, usage));
     } catch (RuntimeException unreachable) {
-      LOG.debug("node {}: no manager hears which tasks have ended", node, unreachable);
+      LOG.debug(
+          "node {} cannot reach a manager to report the tasks that it has stopped",
+          node,
+          unreachable);
       answered(mine, 0);
     }
   }

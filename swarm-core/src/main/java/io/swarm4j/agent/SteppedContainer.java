@@ -225,7 +225,9 @@ public abstract class SteppedContainer implements Container {
       stopped.complete(null);
     } else if (!launched) {
       neverStarts(
-          new TaskFailure(new Reason.Stopped("stopped before it started"), "stopped before start"));
+          new TaskFailure(
+              new Reason.Stopped("stopped before it started"),
+              "the task was stopped before it started"));
       if (!preparation.isDone()) {
         runSafely(this::abandonPreparation);
       }
@@ -314,7 +316,7 @@ public abstract class SteppedContainer implements Container {
     try {
       step.run();
     } catch (RuntimeException fault) {
-      LOG.warn("task={} could not be ended in an orderly way", name, fault);
+      LOG.warn("task={} could not be stopped cleanly", name, fault);
     }
   }
 

@@ -47,7 +47,7 @@ record StopCause(
    * the limit of the task's disconnect policy.
    */
   static StopCause isolated(Duration grace, NodeId node, Duration silence) {
-    String why = "the node heard of no manager for " + silence;
+    String why = "the node had no contact with a manager for " + silence;
     return new StopCause(
         grace, TaskState.FAILED, "stopped", why, new Reason.NodeLost(node, why), true);
   }

@@ -134,7 +134,10 @@ public final class TaskAddresses {
           .names()
           .resolve(host, context.task().attachments().stream().map(Attachment::network).toList());
     } catch (UnavailableException silent) {
-      throw new UnknownHostException(host + ": no manager can be asked: " + silent.getMessage());
+      throw new UnknownHostException(
+          host
+              + ": the name cannot be resolved because no manager is reachable: "
+              + silent.getMessage());
     }
   }
 }

@@ -85,7 +85,10 @@ final class TaskFiles {
     refreshing = false;
     ContainerStatus running = run.status().container();
     if (failure != null) {
-      LOG.warn("task {} keeps its old files: {}", run.id(), failure.getMessage());
+      LOG.warn(
+          "the secrets or configs of running task {} could not be updated: {}",
+          run.id(),
+          failure.getMessage());
     } else if (running != null && !run.isAbandoned()) {
       run.report(
           run.status()

@@ -448,7 +448,11 @@ final class TaskRun {
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
-                  LOG.warn("task {} left something behind", id, failure);
+                  LOG.warn(
+                      "the removal of task {} failed and may have left something behind, such as"
+                          + " its container or files",
+                      id,
+                      failure);
                 }
               });
     }

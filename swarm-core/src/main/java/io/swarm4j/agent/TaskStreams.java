@@ -74,7 +74,10 @@ final class TaskStreams {
     }
     Container container = containers.apply(request.task());
     if (container == null) {
-      String text = "the node has nothing of task " + request.task() + " yet, or no longer";
+      String text =
+          "the node has no container for task "
+              + request.task()
+              + "; it has not been created yet, or has been removed";
       send(id, new End(new Outcome.Failed(Cause.NO_SUCH_TASK, text)));
       return;
     }
@@ -119,7 +122,9 @@ final class TaskStreams {
       meter.remember(remember.totals());
       send(id, new End(new Outcome.Done()));
     } else {
-      send(id, new End(new Outcome.Failed(Cause.REFUSED, "only a manager tells usage")));
+      send(
+          id,
+          new End(new Outcome.Failed(Cause.REFUSED, "only a manager can report the total usage")));
     }
   }
 

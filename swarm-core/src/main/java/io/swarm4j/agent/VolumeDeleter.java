@@ -49,7 +49,7 @@ final class VolumeDeleter {
     if (failure == null) {
       done.add(order);
     } else {
-      LOG.warn("{} failed, and is tried again: {}", order, failure.getMessage());
+      LOG.warn("{} failed and will be retried: {}", order, failure.getMessage());
     }
   }
 

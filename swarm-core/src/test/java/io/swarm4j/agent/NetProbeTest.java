@@ -71,7 +71,8 @@ class NetProbeTest {
               }
             });
 
-    assertThat(result).isEqualTo(new ProbeResult(false, 1, "not an HTTP answer"));
+    assertThat(result)
+        .isEqualTo(new ProbeResult(false, 1, "the server did not send an HTTP response"));
   }
 
   @Test

@@ -54,7 +54,9 @@ final class Adoption {
       } else if (kept.contains(task)
           || runtime.knows(found.getId())
           || removals.containsKey(found.getId())) {
-        LOG.trace("container={} is of this life, or was seen to before", found.getId());
+        LOG.trace(
+            "container={} is skipped because this process already manages it or is removing it",
+            found.getId());
       } else if (adopt(task, found.getId())) {
         kept.add(task);
       } else {
@@ -113,7 +115,10 @@ final class Adoption {
         return false;
       }
       if (runtime.onEngine().hasDeadSocket(found)) {
-        LOG.info("container={} is replaced: its socket ended with the node", found.getName());
+        LOG.info(
+            "container={} will be replaced because the API socket that it mounts was closed when"
+                + " the node stopped",
+            found.getName());
         return false;
       }
       DockerContainer container = new DockerContainer(task, found, runtime);
@@ -125,7 +130,7 @@ final class Adoption {
           .adopted(task, pid == null ? 0 : pid, found.getNetworkSettings().getNetworks().keySet());
       container.poll();
       LOG.info(
-          "container={} of a previous incarnation is taken over, it is {}",
+          "container={} from a previous run of this node was adopted in state {}",
           found.getName(),
           status);
       return true;

@@ -112,11 +112,11 @@ final class BackoffRetryQueue {
       return "";
     }
     Call<?> oldest = old.get(0);
-    String others = old.size() == 1 ? "" : " and " + (old.size() - 1) + " more";
-    return "waits for the engine to do "
+    String others = old.size() == 1 ? "" : " (and " + (old.size() - 1) + " more)";
+    return "the node has been waiting for the container engine to complete "
         + oldest.what
         + others
-        + ", since "
+        + " since "
         + oldest.since
         + ": "
         + oldest.trouble;
@@ -197,9 +197,13 @@ final class BackoffRetryQueue {
         return;
       }
       trouble = EngineFailures.text(failure);
-      LOG.debug("{} is tried again", what, failure);
+      LOG.debug("{} failed and will be retried", what, failure);
       if (++failures == NOTABLE) {
-        LOG.warn("the engine fails again and again at {}: {}", what, trouble);
+        LOG.warn(
+            "the container engine has repeatedly failed to complete {}, which is still being"
+                + " retried: {}",
+            what,
+            trouble);
       }
       loop.schedule(chance.jitter(pause, JITTER), () -> enqueue(this));
       Duration longer = pause.multipliedBy(2);

@@ -127,7 +127,7 @@ final class ContainerEnds {
     try {
       return images.find(found.getImageId()).orElse(null);
     } catch (RuntimeException failure) {
-      LOG.debug("container={} keeps its image to itself", found.getName(), failure);
+      LOG.debug("the image of container={} could not be inspected", found.getName(), failure);
       return null;
     }
   }
@@ -143,7 +143,7 @@ final class ContainerEnds {
       Thread.currentThread().interrupt();
       return "";
     } catch (RuntimeException failure) {
-      LOG.debug("container={} has no log to be read", container, failure);
+      LOG.debug("the log of container={} could not be read", container, failure);
       return "";
     }
   }

@@ -110,7 +110,12 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
         return Long.parseLong(line.substring(key.length()).strip());
       }
     }
-    throw new IOException("no " + key + "in " + file);
+    throw new IOException(
+        "the cgroup file "
+            + file
+            + " is unavailable or has no line that starts with '"
+            + key
+            + "'");
   }
 
   /**
@@ -121,7 +126,9 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
     EngineConnection.Answer answer =
         engine.get("/containers/" + id + "/stats?stream=false&one-shot=true", Map.of());
     if (answer.status() != 200) {
-      throw new IOException("the engine has no statistics: " + answer.json().path("message"));
+      throw new IOException(
+          "the container engine did not return the container's statistics: "
+              + answer.json().path("message"));
     }
     JsonNode memory = answer.json().path("memory_stats");
     JsonNode inactive = memory.path("stats").path("total_inactive_file");

@@ -66,7 +66,7 @@ final class ContainerMounts {
       if (mount.type() == Mount.MountType.TMPFS
           && !mount.options().isEmpty()
           && !engine.speaks(1, 46)) {
-        throw tooOld(mount, "an option of tmpfs", 27);
+        throw tooOld(mount, "a tmpfs option", 27);
       }
     }
   }
@@ -75,7 +75,8 @@ final class ContainerMounts {
     return EngineFailures.startFailed(
         String.format(
             Locale.ROOT,
-            "mount %s: %s needs Docker Engine %d or newer",
+            "mount %s: %s needs Docker Engine %d or newer; upgrade the engine, or remove the"
+                + " option",
             mount.target(),
             option,
             release));
@@ -111,7 +112,11 @@ final class ContainerMounts {
       case TMPFS -> result.withType(MountType.TMPFS).withTmpfsOptions(tmpfs(mount));
       case NPIPE, CLUSTER ->
           throw EngineFailures.startFailed(
-              "mount " + mount.target() + ": the engine has no " + mount.type() + " mounts");
+              "mount "
+                  + mount.target()
+                  + ": the Docker runtime does not support "
+                  + mount.type()
+                  + " mounts; use a bind, volume or tmpfs mount");
     };
   }
 
@@ -149,9 +154,9 @@ final class ContainerMounts {
         .orElseThrow(
             () ->
                 EngineFailures.startFailed(
-                    "propagation "
+                    "bind propagation "
                         + name
-                        + " is unknown; one of "
+                        + " is unknown; use one of "
                         + Arrays.toString(BindPropagation.values())));
   }
 

@@ -100,7 +100,10 @@ final class ContainerProbes {
       source = KernelNetworking.sourceFor(known);
     }
     if (source == null && isOnOverlay(known)) {
-      throw new NoRouteToHostException("the host has no address on the network of " + known);
+      throw new NoRouteToHostException(
+          "the node cannot reach the container at "
+              + known
+              + " because its host has no address on that overlay network");
     }
     return source;
   }
@@ -113,7 +116,7 @@ final class ContainerProbes {
   private InetAddress reachedAt() {
     Ip known = address.get();
     if (known == null) {
-      String text = "the container has no address that this machine reaches";
+      String text = "the container has no IP address that is reachable from this node";
       throw EngineFailures.startFailed(text);
     }
     return known.toInetAddress();
@@ -136,7 +139,10 @@ final class ContainerProbes {
   private ProbeResult callback(String callback) throws Exception {
     HealthCallback found = runtime.callback(callback);
     if (found == null || context == null) {
-      String text = "no callback is registered under the name " + callback;
+      String text =
+          "no health callback is registered under the name "
+              + callback
+              + "; register it with DockerRuntime.Builder.callback";
       return new ProbeResult(false, 1, text);
     }
     boolean healthy = found.isHealthy(context);

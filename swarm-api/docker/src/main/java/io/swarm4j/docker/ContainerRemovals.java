@@ -135,7 +135,7 @@ final class ContainerRemovals {
     private void succeeded() {
       StuckRemoval before = refused;
       if (before != null && before.attempts() >= NOTABLE) {
-        LOG.info("container={} is removed, after {} failed attempts", name, before.attempts());
+        LOG.info("container={} was removed after {} failed attempts", name, before.attempts());
       }
       underWay.remove(id);
       gone.complete(null);
@@ -155,7 +155,8 @@ final class ContainerRemovals {
       String detail = EngineFailures.text(failure);
       refused = new StuckRemoval(task, name, detail, attempts, since);
       if (attempts == NOTABLE) {
-        LOG.warn("container={} cannot be removed and is tried again and again: {}", name, detail);
+        LOG.warn(
+            "container={} could not be removed, and the node keeps retrying: {}", name, detail);
       }
       next = loop.schedule(chance.jitter(pause, JITTER), this::attempt);
       Duration longer = pause.multipliedBy(2);

@@ -50,7 +50,10 @@ record DaemonOptions(
         }
       }
     } catch (IOException | DirectoryIteratorException unreadable) {
-      LOG.warn("tasks go without the engine's dns and log-opts: {}", unreadable.toString());
+      LOG.warn(
+          "the Docker daemon's configuration could not be read, so its dns and log-opts settings do"
+              + " not apply to tasks: {}",
+          unreadable.toString());
     }
     return NONE;
   }
@@ -68,7 +71,7 @@ record DaemonOptions(
         }
       }
     } catch (IOException | DirectoryIteratorException ended) {
-      LOG.trace("{} has ended, or is another user's", process, ended);
+      LOG.trace("process {} has exited or belongs to another user", process, ended);
     }
     return false;
   }
@@ -129,7 +132,11 @@ record DaemonOptions(
       try {
         servers.add(new InetSocketAddress(Ip.parse(address).toInetAddress(), ResolvConf.PORT));
       } catch (InvalidSpecException scoped) {
-        LOG.trace("the name server {} is link-local", address, scoped);
+        LOG.trace(
+            "the name server {} is skipped because its address cannot be parsed; it may be"
+                + " link-local",
+            address,
+            scoped);
       }
     }
     return servers.isEmpty() ? ResolvConf.nameServers() : servers;

@@ -245,24 +245,24 @@ final class DataPathProbes {
         ? new Difference(
             "data path to node " + there,
             "open",
-            "packets from there arrive, but those from here do not",
+            "this node receives packets from that node, but its own packets do not arrive there",
             open + here + " to " + there + ", and check that this address leads to " + peer.name())
         : new Difference(
             "data path to node " + there,
             "open",
-            "no packets arrive from there",
-            open + there + " to " + here + ", and back");
+            "this node receives no packets from that node",
+            open + there + " to " + here + ", and in the opposite direction");
   }
 
   private Difference untranslated() {
     return new Difference(
         "address " + end.advertised() + " of node " + name(),
-        "its own, or translated to it",
-        "its host does not have it, and no packet that is sent there has arrived",
-        "restart the node with an address of its host, such as "
+        "an address of the node's host, or one that NAT forwards to the host",
+        "the node's host does not have this address, and no packet sent to it has arrived",
+        "set advertise or data-path-addr to an address of the host, such as "
             + end.local()
-            + ", in the setting advertise or data-path-addr, or have the address translated to that"
-            + " one and open UDP port "
+            + ", and restart the node; or set up NAT from the advertised address to the host and"
+            + " open UDP port "
             + port());
   }
 

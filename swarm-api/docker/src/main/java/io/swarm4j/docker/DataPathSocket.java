@@ -106,9 +106,11 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
         listen(socket);
       }
     } catch (IOException | RuntimeException ended) {
-      String why = "cannot open a socket for probes of the data path: " + ended.getMessage();
+      String why =
+          "cannot open the UDP socket that checks the data path between nodes: "
+              + ended.getMessage();
       open.completeExceptionally(new UnavailableException(why, ended));
-      LOG.debug("the data path is no longer watched", ended);
+      LOG.debug("the socket for data path probes was closed or has failed", ended);
     }
   }
 
@@ -136,7 +138,10 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
       // Warn only for a new advertised address. Otherwise the host has just lost an address.
       if (!own.equals(address) && !(told && address.equals(advertised))) {
         LOG.warn(
-            "this host does not have the address {}: it needs translating to {}", address, own);
+            "this host does not have the advertised address {}; other nodes can reach it only if"
+                + " NAT forwards that address to {}",
+            address,
+            own);
       }
       told = true;
       local = own;
@@ -198,7 +203,7 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
         out.send(ByteBuffer.wrap(datagram), to);
       }
     } catch (IOException blocked) {
-      LOG.trace("a probe for {} did not leave this host", to, blocked);
+      LOG.trace("a data path probe could not be sent to {}", to, blocked);
     }
   }
 

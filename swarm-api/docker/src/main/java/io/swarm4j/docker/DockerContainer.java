@@ -98,7 +98,7 @@ final class DockerContainer extends SteppedContainer {
               : runtime
                   .looks()
                   .insist(
-                      "a look at " + containerName(),
+                      "the inspection of container " + containerName(),
                       () -> EngineContainers.runs(runtime.onEngine().inspect(knownId())),
                       () -> !ended.get());
         }
@@ -143,12 +143,13 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private TaskContext fresh() {
-    return Objects.requireNonNull(context, "a container that was found is not prepared");
+    return Objects.requireNonNull(
+        context, "an adopted container has no task context and cannot be prepared or started");
   }
 
   /** Returns the container's id on the engine. The container must have been created. */
   private String knownId() {
-    return Objects.requireNonNull(id, "not created yet");
+    return Objects.requireNonNull(id, "the container has not been created yet");
   }
 
   @Override
@@ -203,7 +204,7 @@ final class DockerContainer extends SteppedContainer {
       try {
         running.close();
       } catch (Exception ended) {
-        LOG.debug("task={} did not end its pull gracefully", name, ended);
+        LOG.debug("the image pull of task={} could not be cancelled cleanly", name, ended);
       }
     }
   }
@@ -255,7 +256,11 @@ final class DockerContainer extends SteppedContainer {
    * prune} removes a container that has not started yet, together with its networks and its image.
    */
   private void recreate(RuntimeException refusal) throws InterruptedException {
-    LOG.info("task={} is prepared again: {}", name, EngineFailures.text(refusal));
+    LOG.info(
+        "task={} is being prepared again because its container or network was removed before it"
+            + " started: {}",
+        name,
+        EngineFailures.text(refusal));
     runtime.forget(knownId());
     startTried = false;
     prepareNow(fresh()); // This also removes any leftover container that has the same name.
@@ -351,7 +356,7 @@ final class DockerContainer extends SteppedContainer {
     runtime
         .signals()
         .insist(
-            signal + " to " + containerName(),
+            "the delivery of " + signal + " to " + containerName(),
             () -> {
               // Record the usage first, because the kernel discards it when the container exits.
               Optional.ofNullable(meter)
@@ -363,7 +368,7 @@ final class DockerContainer extends SteppedContainer {
         .whenComplete(
             (sent, failure) -> {
               if (failure != null) {
-                LOG.debug("task={} gets no {}", name, signal, failure);
+                LOG.debug("task={} could not be sent {}", name, signal, failure);
                 poll();
               }
             });
@@ -419,7 +424,7 @@ final class DockerContainer extends SteppedContainer {
         ? runtime
             .looks()
             .insist(
-                "a search for " + containerName(),
+                "the search for container " + containerName(),
                 () -> runtime.onEngine().find(task()),
                 () -> true)
         : CompletableFuture.completedFuture(Optional.ofNullable(id));
@@ -470,14 +475,15 @@ final class DockerContainer extends SteppedContainer {
     String sought = id;
     runtime
         .looks()
-        .insist("a look at " + containerName(), this::checkNow, () -> !ended.get())
+        .insist(
+            "the inspection of container " + containerName(), this::checkNow, () -> !ended.get())
         .whenComplete(
             (found, failure) -> {
               if (failure != null && EngineFailures.isNotFound(failure)) {
                 // Use a worker thread, because this deletes files.
                 runtime.work().execute(() -> gone(sought));
               } else if (failure != null) {
-                LOG.debug("task={} cannot be looked at", name, failure);
+                LOG.debug("the container of task={} could not be inspected", name, failure);
               }
               if (looksAsked.addAndGet(-asked) > 0) {
                 checkOnce();
@@ -541,7 +547,8 @@ final class DockerContainer extends SteppedContainer {
   @Override
   public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
     if (!isRunning()) {
-      return CompletableFuture.completedFuture(new ProbeResult(false, -1, "the task does not run"));
+      return CompletableFuture.completedFuture(
+          new ProbeResult(false, -1, "the task is not running"));
     }
     return runtime
         .work()
@@ -568,13 +575,13 @@ final class DockerContainer extends SteppedContainer {
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
     return isRunning()
         ? EngineCommand.start(runtime.engine(), runtime.work(), knownId(), spec, streams)
-        : Interaction.failed(EngineFailures.startFailed("task " + name + " does not run"));
+        : Interaction.failed(EngineFailures.startFailed("task " + name + " is not running"));
   }
 
   @Override
   public Interaction attach(ExecStreams streams) {
     if (!isRunning()) {
-      return Interaction.failed(EngineFailures.startFailed("task " + name + " does not run"));
+      return Interaction.failed(EngineFailures.startFailed("task " + name + " is not running"));
     }
     return new EngineAttachment(
         runtime.engine(), runtime.work(), knownId(), terminal, openStdin, streams, exit());
@@ -585,14 +592,14 @@ final class DockerContainer extends SteppedContainer {
     return isRunning()
         ? runtime.work().call(() -> runtime.onEngine().processes(knownId(), options))
         : CompletableFuture.failedFuture(
-            EngineFailures.startFailed("task " + name + " does not run"));
+            EngineFailures.startFailed("task " + name + " is not running"));
   }
 
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     return isRunning()
         ? runtime.work().call(() -> probes.connect(port, streams))
-        : CompletableFuture.failedFuture(EngineFailures.startFailed("it does not run"));
+        : CompletableFuture.failedFuture(EngineFailures.startFailed("the task is not running"));
   }
 
   @Override

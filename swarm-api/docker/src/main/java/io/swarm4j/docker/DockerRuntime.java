@@ -201,7 +201,12 @@ public final class DockerRuntime implements Runtime {
   public Container create(TaskContext task) {
     Check check = Check.of("task.container");
     for (String objection : admission.objections(task)) {
-      check.that(false, Fault.Code.UNSUPPORTED, "privileges", task.name(), objection);
+      check.that(
+          false,
+          Fault.Code.UNSUPPORTED,
+          "privileges",
+          task.name(),
+          "only privileges that the node's admission policy allows; " + objection);
     }
     check.orThrow();
     if (GuestServices.isGuest(task.service())) {
@@ -248,7 +253,9 @@ public final class DockerRuntime implements Runtime {
     recovering = true;
     return looks
         .insist(
-            "the search for containers of a previous incarnation", adoption::carryOut, () -> true)
+            "the search for containers from a previous run of this node",
+            adoption::carryOut,
+            () -> true)
         .whenComplete((done, failure) -> recovering = false)
         .thenCompose(Adoption::result);
   }
@@ -395,7 +402,8 @@ public final class DockerRuntime implements Runtime {
       return images.ensure(task, progress, cancel);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new TaskFailure(new Reason.Stopped("interrupted"), "the pull was interrupted", stop);
+      throw new TaskFailure(
+          new Reason.Stopped("interrupted"), "the image pull was interrupted", stop);
     }
   }
 

@@ -86,7 +86,7 @@ final class EngineAttachment implements Interaction {
                   .withSize(size.rows(), size.columns())
                   .exec();
             } catch (RuntimeException ended) {
-              LOG.debug("a terminal is not resized", ended);
+              LOG.debug("the container's terminal could not be resized", ended);
             }
           });
     }
@@ -94,6 +94,7 @@ final class EngineAttachment implements Interaction {
 
   @Override
   public void close() {
-    output.completeExceptionally(new IllegalStateException("let go of the task"));
+    output.completeExceptionally(
+        new IllegalStateException("the connection to the task was closed before the task exited"));
   }
 }

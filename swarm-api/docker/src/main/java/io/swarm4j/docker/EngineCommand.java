@@ -82,7 +82,7 @@ final class EngineCommand implements Interaction {
     try {
       engine.calls().resizeExecCmd(running).withSize(size.rows(), size.columns()).exec();
     } catch (RuntimeException ended) {
-      LOG.debug("a terminal is not resized", ended);
+      LOG.debug("the command's terminal could not be resized", ended);
     }
   }
 
@@ -114,7 +114,8 @@ final class EngineCommand implements Interaction {
     } catch (IOException failure) {
       endAbandoned(created);
       if (Thread.interrupted()) {
-        throw new InterruptedException("the command was not waited for");
+        throw new InterruptedException(
+            "the thread was interrupted while it waited for the command to exit");
       }
       throw failure;
     } finally {
@@ -201,7 +202,7 @@ final class EngineCommand implements Interaction {
           .filter(process -> process.pid() > 1 && isOfContainer(process))
           .ifPresent(ProcessHandle::destroyForcibly);
     } catch (RuntimeException unreachable) {
-      LOG.debug("an abandoned command may run on", unreachable);
+      LOG.debug("a cancelled command could not be killed and may still be running", unreachable);
     }
     if (interrupted) {
       Thread.currentThread().interrupt();

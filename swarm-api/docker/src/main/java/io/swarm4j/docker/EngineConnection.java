@@ -113,7 +113,7 @@ final class EngineConnection implements AutoCloseable {
               + address
               + " ("
               + EngineFailures.text(failure)
-              + "): start it, or name the right address",
+              + "); start the engine, or correct its address",
           failure);
     }
   }
@@ -284,7 +284,7 @@ final class EngineConnection implements AutoCloseable {
     try {
       resource.close();
     } catch (Exception failure) {
-      LOG.debug("a connection to the engine did not close gracefully", failure);
+      LOG.debug("a connection to the container engine could not be closed cleanly", failure);
     }
   }
 
@@ -293,7 +293,7 @@ final class EngineConnection implements AutoCloseable {
     try {
       stream.close();
     } catch (IOException ended) {
-      LOG.trace("a stream had ended before", ended);
+      LOG.trace("a stream from the container engine was already closed", ended);
     }
   }
 }

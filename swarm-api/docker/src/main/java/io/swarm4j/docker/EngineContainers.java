@@ -101,8 +101,9 @@ final class EngineContainers {
         throw refused;
       }
       LOG.warn(
-          "task={} gets the engine's own socket, which knows nothing of the swarm: the engine does"
-              + " not see {} of this node. If the node is a container, mount that",
+          "task={} mounts the container engine's own socket, which does not serve the swarm API,"
+              + " because the engine cannot see the node's directory {}. If the node runs in a"
+              + " container, mount that directory from the host",
           task.name(),
           MemoryFolder.MEMORY);
       return create(task, mounts);
@@ -120,7 +121,7 @@ final class EngineContainers {
         throw EngineFailures.startFailed(
             "Podman supports the log option tag only with journald, not with "
                 + driver
-                + ": remove it");
+                + "; remove the option, or use the journald driver");
       }
     }
   }

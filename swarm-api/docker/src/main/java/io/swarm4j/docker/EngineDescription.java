@@ -70,7 +70,7 @@ final class EngineDescription {
       throw new UnavailableException(
           String.format(
               Locale.ROOT,
-              "the engine at %s does not describe itself (status %d): %s",
+              "the container engine at %s failed to answer GET /info (HTTP status %d): %s",
               engine.address(),
               answer.status(),
               info.path("message").asText("")));

@@ -75,7 +75,12 @@ final class EngineImages {
         || fixed
         || (policy == PullPolicy.MISSING && present.isPresent())) {
       return present.orElseThrow(
-          () -> failure(image, "the node does not have it, and may not pull it", null));
+          () ->
+              failure(
+                  image,
+                  "the node does not have the image, and its pull policy is NEVER; load the image"
+                      + " on the node, or change the pull policy",
+                  null));
     }
     try {
       pull(image, logins.of(image, login, task.scope() == null), progress, cancel);
@@ -84,12 +89,19 @@ final class EngineImages {
         throw failed;
       }
       LOG.warn(
-          "image={} not pulled; the node's own copy is used, which may be older: {}",
+          "image={} could not be pulled, so the node uses its local copy, which may be outdated:"
+              + " {}",
           image,
           failed.getMessage());
     }
     return sought(image)
-        .orElseThrow(() -> failure(image, "the registry gave another image than asked for", null));
+        .orElseThrow(
+            () ->
+                failure(
+                    image,
+                    "the pull succeeded, but the container engine does not have the requested"
+                        + " image; the registry may have returned a different one",
+                    null));
   }
 
   /**
@@ -138,7 +150,9 @@ final class EngineImages {
           throw failed;
         }
         LOG.info(
-            "image={} not pulled with the login of its service: the node's own follows", image);
+            "image={} could not be pulled with the service's registry credentials; retrying with"
+                + " the node's credentials",
+            image);
       }
     }
     pull(image, tried.isEmpty() ? null : tried.get(tried.size() - 1), progress, cancel);
@@ -164,7 +178,7 @@ final class EngineImages {
       throw TIMED_OUT.matcher(text).find() ? silent(image, text) : failure(image, text, failure);
     }
     if (exceeded.isPresent()) {
-      throw silent(image, "nothing for " + exceeded.get().toSeconds() + " s");
+      throw silent(image, "no progress for " + exceeded.get().toSeconds() + " s");
     }
     pull.failure()
         .ifPresent(
@@ -182,7 +196,7 @@ final class EngineImages {
             + node.get()
             + " ("
             + detail
-            + "): check the registry and the node's way to it",
+            + "); check that the registry is running and that the node can reach it",
         new TimeoutException(detail));
   }
 

@@ -111,9 +111,9 @@ final class EngineNetworks {
     try {
       engine.calls().removeNetworkCmd(name).exec();
     } catch (NotFoundException absent) {
-      LOG.trace("The network {} was gone before", name, absent);
+      LOG.trace("network={} was already removed", name, absent);
     } catch (RuntimeException stays) {
-      LOG.debug("The network {} stays", name, stays);
+      LOG.debug("network={} could not be removed", name, stays);
       return false;
     }
     reported.remove(name);
@@ -218,8 +218,8 @@ final class EngineNetworks {
       }
       if (reported.add(name)) {
         LOG.warn(
-            "network={} of the engine keeps outdated options while containers run on it: drain the"
-                + " node once to have it made anew",
+            "network={} on the container engine has outdated options and cannot be recreated while"
+                + " containers use it; drain the node once to have it recreated",
             name);
       }
       return true;

@@ -72,7 +72,9 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
   private ResolvedImage ask(String image, @Nullable String authorization) {
     if (engine.isPodman()) {
       throw new UnavailableException(
-          "image " + image + ": Podman does not ask registries for digests");
+          "image "
+              + image
+              + ": the digest cannot be resolved because Podman does not support registry lookups");
     }
     String login = authorization == null ? logins.header(image) : authorization;
     Map<String, String> headers = login == null ? Map.of() : Map.of("X-Registry-Auth", login);
@@ -88,11 +90,14 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
                 + engine.address()
                 + " within "
                 + ANSWER_LIMIT.toSeconds()
-                + " s: check the registry and the engine's way to it",
+                + " s; check that the registry is running and that the engine can reach it",
             failure);
       }
       throw new UnavailableException(
-          "the engine at " + engine.address() + " does not answer: " + EngineFailures.text(failure),
+          "the container engine at "
+              + engine.address()
+              + " does not answer: "
+              + EngineFailures.text(failure),
           failure);
     }
     if (answer.status() != 200) {

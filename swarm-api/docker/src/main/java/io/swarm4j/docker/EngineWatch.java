@@ -217,7 +217,7 @@ final class EngineWatch implements AutoCloseable {
         }
       } catch (RuntimeException fault) {
         LOG.warn(
-            "an event of the engine could not be followed: {} of {}",
+            "the container engine's event '{}' for {} could not be processed",
             event.getAction() == null ? "" : event.getAction().replaceFirst("(?s):.*", ""),
             event.getId(),
             fault);
@@ -228,7 +228,8 @@ final class EngineWatch implements AutoCloseable {
     void ended(@Nullable Throwable cause) {
       forget(this);
       if (!isClosed()) {
-        outOfReach(cause == null ? "it ended the stream of events" : EngineFailures.text(cause));
+        outOfReach(
+            cause == null ? "the engine closed its event stream" : EngineFailures.text(cause));
         reconnectLater();
       }
     }

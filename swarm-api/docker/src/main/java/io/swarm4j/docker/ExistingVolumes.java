@@ -51,10 +51,10 @@ final class ExistingVolumes {
                 + name
                 + " exists on this node with "
                 + difference
-                + ", and a volume cannot be changed: give it a new name in the service, or remove"
-                + " it on this node (docker volume rm "
+                + ", and a volume cannot be changed; give the volume a new name in the service, or"
+                + " remove it from this node (docker volume rm "
                 + name
-                + ") once no container has it");
+                + ") once no container uses it");
       }
     }
   }

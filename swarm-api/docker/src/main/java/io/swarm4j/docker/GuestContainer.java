@@ -145,10 +145,13 @@ final class GuestContainer implements Container {
   private void endIfAbsent() {
     try {
       if (container() == null) {
-        end("no container was made for it");
+        end("the client did not create the standalone container in time");
       }
     } catch (RuntimeException unknown) {
-      LOG.debug("the container of task={} is looked for again", task, unknown);
+      LOG.debug(
+          "the search for the standalone container of task={} failed and will be retried",
+          task,
+          unknown);
       runtime.loop().schedule(TIMEOUT, () -> runtime.work().execute(this::endIfAbsent));
     }
   }
@@ -234,7 +237,10 @@ final class GuestContainer implements Container {
       if (EngineFailures.isNotFound(failure)) {
         end("");
       } else {
-        LOG.debug("container={} is looked at again with the next event", id, failure);
+        LOG.debug(
+            "container={} could not be inspected; it will be inspected again after its next event",
+            id,
+            failure);
       }
     }
   }
@@ -267,7 +273,7 @@ final class GuestContainer implements Container {
         onAddress.accept(now);
       }
     } else if (own.isEmpty() || exit.isDone()) {
-      end("its container has left the network");
+      end("the standalone container was disconnected from the network");
     } else {
       Ip server = serverOfNode(found);
       asksEngine = server == null;
@@ -320,13 +326,13 @@ final class GuestContainer implements Container {
 
   @Override
   public CompletionStage<Void> stop(Duration grace) {
-    end("its networks were taken away");
+    end("the swarm released the standalone container's network addresses");
     return CompletableFuture.completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> remove() {
-    end("its networks were taken away");
+    end("the swarm released the standalone container's network addresses");
     return runtime
         .work()
         .call(
@@ -347,7 +353,11 @@ final class GuestContainer implements Container {
       leave();
     } catch (RuntimeException failure) {
       if (!EngineFailures.isNotFound(failure)) {
-        LOG.warn("container={} has lost its place on the swarm's networks; remove it", id, failure);
+        LOG.warn(
+            "container={} could not be disconnected from the swarm's networks, and its addresses"
+                + " may be given to other containers; remove the container",
+            id,
+            failure);
       }
     }
   }
@@ -397,7 +407,9 @@ final class GuestContainer implements Container {
   private Attachments prepared() {
     Attachments present = networks;
     if (present == null || id != null) {
-      throw EngineFailures.startFailed("its container is there already: ask the node's engine");
+      throw EngineFailures.startFailed(
+          "the standalone container already exists, or its networks have not been prepared; inspect"
+              + " the container on the node's engine");
     }
     return present;
   }
@@ -407,8 +419,9 @@ final class GuestContainer implements Container {
     if (runtime.kernel() == null || places.isEmpty()) {
       return refusal(
           501,
-          "without the kernel's data plane, containers join networks of the swarm only when they"
-              + " are created: docker run --network NETWORK");
+          "an existing container can be connected to a swarm network only with the kernel data"
+              + " plane; name the network when you create the container: docker run --network"
+              + " NETWORK");
     }
     added = true;
     id = container;
@@ -416,7 +429,7 @@ final class GuestContainer implements Container {
         new GuestEndpoints(runtime.engine()).connect(container, places.get(0), asked, task);
     if (answer.status() == 200) {
       Objects.requireNonNull(runtime.kernel())
-          .await(follow(container), "the addresses of services");
+          .await(follow(container), "access to the virtual IPs of services");
     }
     return answer;
   }

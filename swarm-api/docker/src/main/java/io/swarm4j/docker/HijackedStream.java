@@ -74,7 +74,8 @@ final class HijackedStream implements AutoCloseable {
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = in.read();
       if (next < 0 || head.length() > MAX_HEAD_BYTES) {
-        throw new EOFException("the engine closed the connection: " + head);
+        throw new EOFException(
+            "the container engine did not send a complete HTTP response header: " + head);
       }
       head.append((char) next);
     }
@@ -83,7 +84,11 @@ final class HijackedStream implements AutoCloseable {
       byte[] rest = new byte[MAX_HEAD_BYTES];
       int count = in.read(rest);
       String text = count < 0 ? "" : new String(rest, 0, count, StandardCharsets.UTF_8);
-      throw new Refused("status " + status + ": " + text.strip());
+      throw new Refused(
+          "the container engine rejected the request with HTTP status "
+              + status
+              + ": "
+              + text.strip());
     }
   }
 
@@ -96,7 +101,7 @@ final class HijackedStream implements AutoCloseable {
       copy(input);
       connection.endOutput();
     } catch (IOException ended) {
-      LOG.trace("not all of the input was read", ended);
+      LOG.trace("the stream was closed before all standard input was sent", ended);
     }
   }
 
@@ -108,7 +113,7 @@ final class HijackedStream implements AutoCloseable {
     try {
       copy(input);
     } catch (IOException ended) {
-      LOG.trace("not all of the input was read", ended);
+      LOG.trace("the stream was closed before all standard input was sent", ended);
     }
   }
 

@@ -132,7 +132,7 @@ final class HostSubnets {
 
   private String conflict(Network network, Subnet overlay, Subnet own) {
     String name = engineNetworks.get(own);
-    String anew = "create network " + network.name() + " anew with another subnet";
+    String anew = "recreate network " + network.name() + " with a different subnet";
     return "subnet "
         + overlay
         + " of network "
@@ -140,8 +140,10 @@ final class HostSubnets {
         + " overlaps "
         + own
         + (name == null
-            ? ", a route of this node's host, so its tasks do not reach the machines there: "
-            : " of this node's engine, so its tasks cannot start here: remove the engine's network "
+            ? ", a route of this node's host, so tasks on the network cannot reach the machines in"
+                + " that range; "
+            : ", a subnet of this node's container engine, so tasks on the network cannot start on"
+                + " this node; remove the engine's network "
                 + name
                 + ", or ")
         + anew;

@@ -120,9 +120,13 @@ final class HostWatch implements AutoCloseable {
         .whenComplete(
             (restored, failure) -> {
               if (failure != null) {
-                LOG.debug("the rules of the host are checked again", failure);
+                LOG.debug(
+                    "the check of the host's firewall and routing rules failed and will be retried",
+                    failure);
               } else if (restored) {
-                LOG.info("the swarm's rules in the host's firewall and routing are back in place");
+                LOG.info(
+                    "the swarm's firewall and routing rules on the host had been changed or"
+                        + " removed, and were restored");
               }
             });
   }
@@ -135,7 +139,7 @@ final class HostWatch implements AutoCloseable {
       subnets.addresses(KernelPlane.hostAddresses(host));
       return CompletableFuture.completedFuture(found);
     } catch (KernelException unreadable) {
-      LOG.debug("the routes of the host are read again", unreadable);
+      LOG.debug("the host's routes could not be read; the node will retry", unreadable);
       return CompletableFuture.failedFuture(unreadable);
     }
   }

@@ -139,7 +139,12 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   public Runtime create(NodeOptions options, Time time, Loop agentLoop) {
     Ip at = dataPath;
     Check.of("KernelDocker")
-        .that(at != null, "address", "", "an address: a node of an embedded swarm has none itself")
+        .that(
+            at != null,
+            "address",
+            "",
+            "the host's address, because a node of an embedded swarm has no address of its own; use"
+                + " KernelDocker.on(engine, address)")
         .orThrow();
     KernelPlane.require(namespace);
     DockerRuntime.Builder containers = DockerRuntime.builder(time, options.name()).engine(engine);
@@ -177,7 +182,11 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   public void useDataPath(String newAddress) {
     Ip at = Ip.parse(newAddress);
     Check.of("SwarmNode")
-        .that(at.isV4(), "dataAddress", at, "an IPv4 address: overlays run over IPv4")
+        .that(
+            at.isV4(),
+            "dataAddress",
+            at,
+            "an IPv4 address, because overlay traffic between nodes uses IPv4")
         .orThrow();
     dataPath = at;
     KernelPlaneSession open = session;
@@ -224,7 +233,9 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private KernelPlaneSession begun() {
     KernelPlaneSession present = session;
     if (present == null) {
-      throw new IllegalStateException("the runtime comes first");
+      throw new IllegalStateException(
+          "the data plane is not available until KernelDocker.create has created the node's"
+              + " runtime");
     }
     return present;
   }

@@ -174,7 +174,9 @@ final class KernelMonitor implements AutoCloseable {
           count = 0;
         }
         if (++count > MAX_LINES) {
-          LOG.debug("'{}' tells of too many changes; polling for a while", text());
+          LOG.debug(
+              "'{}' reports too many changes, so the node polls the host for a while instead",
+              text());
           return;
         }
         if (!ignored.matcher(line).lookingAt()) {
@@ -182,14 +184,17 @@ final class KernelMonitor implements AutoCloseable {
         }
         last = line;
       }
-      report(last.isEmpty() ? "it has ended" : "it has ended after: " + last);
+      report(last.isEmpty() ? "the command exited" : "the command exited after printing: " + last);
     }
   }
 
   private synchronized void report(String why) {
     if (!closed && !warned) {
       warned = true;
-      LOG.info("the host is polled for changes while '{}' does not run: {}", text(), why);
+      LOG.info(
+          "the node polls the host for network changes because '{}' is not running: {}",
+          text(),
+          why);
     }
   }
 

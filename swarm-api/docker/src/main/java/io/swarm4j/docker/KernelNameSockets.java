@@ -63,8 +63,9 @@ final class KernelNameSockets implements AutoCloseable {
       now.put(failure.address(), String.valueOf(cause.getMessage()));
       if (!closed.containsKey(failure.address())) {
         LOG.warn(
-            "containers find no names until the name server can listen on {}: {}; have other name"
-                + " servers of this host listen on their own addresses only",
+            "containers cannot resolve names because the swarm's DNS server cannot listen on {}:"
+                + " {}; configure the other DNS servers on this host to listen only on their own"
+                + " addresses",
             text(failure.address()),
             cause.getMessage());
       }

@@ -78,8 +78,8 @@ final class KernelNetworking implements ContainerNetworking {
       return Attachments.on("bridge");
     }
     Map<NetworkId, Overlay> overlays =
-        await(node.thenCompose(present -> present.ready(task.task())), "its networks");
-    int mtu = await(node.thenCompose(KernelNode::mtu), "the size of packets");
+        await(node.thenCompose(present -> present.ready(task.task())), "the task's networks");
+    int mtu = await(node.thenCompose(KernelNode::mtu), "the MTU of the overlay networks");
     List<NetworkEndpoint> endpoints = new ArrayList<>();
     List<String> nameservers = new ArrayList<>();
     for (Attachment attachment : attachments) {
@@ -101,7 +101,9 @@ final class KernelNetworking implements ContainerNetworking {
       }
     }
     if (endpoints.isEmpty()) {
-      throw EngineFailures.startFailed("none of its networks is an overlay of its scope with IPv4");
+      throw EngineFailures.startFailed(
+          "none of the task's networks is an IPv4 overlay network in the task's scope; attach the"
+              + " service to such a network");
     }
     return new Attachments(
         endpoints.get(0).network(), endpoints, nameservers.subList(0, 1), Map.of(), List.of());
@@ -130,8 +132,8 @@ final class KernelNetworking implements ContainerNetworking {
       throw EngineFailures.startFailed(
           "network "
               + network
-              + " is the node's, and closed to the tasks of a scope: name an overlay network, or no"
-              + " network at all");
+              + " belongs to the node, and tasks in a scope cannot use it; attach the service to an"
+              + " overlay network, or name no network");
     }
   }
 
@@ -149,11 +151,14 @@ final class KernelNetworking implements ContainerNetworking {
     removeUnused(); // An unused network may still occupy this subnet.
     try {
       if (networks.provide(name, overlay, mtu)) {
-        await(node.thenCompose(KernelNode::restoreBridges), "the bridge of " + name);
+        await(node.thenCompose(KernelNode::restoreBridges), "the bridge of network " + name);
       }
     } catch (DockerException refused) {
       throw EngineFailures.startFailed(
-          "cannot make the network " + name + ": " + EngineFailures.text(refused));
+          "the container engine could not create the network "
+              + name
+              + ": "
+              + EngineFailures.text(refused));
     }
   }
 
@@ -162,7 +167,7 @@ final class KernelNetworking implements ContainerNetworking {
     await(
         node.thenCompose(
             present -> present.started(task.task().id(), NetworkNamespace.ofProcess(pid))),
-        "the addresses of services");
+        "access to the virtual IPs of services");
   }
 
   @Override
@@ -204,7 +209,10 @@ final class KernelNetworking implements ContainerNetworking {
             networks.foreignSubnets(any -> true),
             networks.foreignSubnets("bridge"::equals).keySet());
       } catch (RuntimeException unknown) {
-        LOG.debug("the engine's networks are listed again when it is back", unknown);
+        LOG.debug(
+            "the container engine's networks could not be listed; they will be listed again when"
+                + " the engine is reachable",
+            unknown);
       }
     }
   }
@@ -258,7 +266,9 @@ final class KernelNetworking implements ContainerNetworking {
    * Call this method before the container is disconnected from the task's networks. It blocks.
    */
   void leaving(TaskId task) {
-    await(node.thenCompose(present -> present.left(task)), "the way out of its networks");
+    await(
+        node.thenCompose(present -> present.left(task)),
+        "confirmation that the container has left its networks");
   }
 
   @Override

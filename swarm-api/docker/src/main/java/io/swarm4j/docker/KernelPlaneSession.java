@@ -110,7 +110,10 @@ final class KernelPlaneSession {
     try {
       Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1");
     } catch (IOException refused) {
-      LOG.warn("published ports need net.ipv4.ip_forward=1, which cannot be set", refused);
+      LOG.warn(
+          "the node could not enable IP forwarding, which published ports need; run sysctl -w"
+              + " net.ipv4.ip_forward=1 on the host",
+          refused);
     }
   }
 
@@ -137,7 +140,7 @@ final class KernelPlaneSession {
   }
 
   private DataPathProbes probes() {
-    return Objects.requireNonNull(probes, "the node has not begun");
+    return Objects.requireNonNull(probes, "the node's data plane has not been started yet");
   }
 
   /**
@@ -186,7 +189,7 @@ final class KernelPlaneSession {
   }
 
   private KernelNameSockets names() {
-    return Objects.requireNonNull(names, "the node has not begun");
+    return Objects.requireNonNull(names, "the node's data plane has not been started yet");
   }
 
   private void watchForWear() {
@@ -195,9 +198,14 @@ final class KernelPlaneSession {
         .whenComplete(
             (renewed, failure) -> {
               if (failure != null) {
-                LOG.warn("encrypted overlays could not be looked at", failure);
+                LOG.warn(
+                    "the packet counters of the encrypted overlay networks could not be checked",
+                    failure);
               } else if (renewed > 0) {
-                LOG.info("IPsec associations={} had sent 2^31 packets, and were renewed", renewed);
+                LOG.info(
+                    "{} IPsec security associations were renewed because they had sent 2^31"
+                        + " packets",
+                    renewed);
               }
               loop.schedule(WEAR_CHECK, this::watchForWear);
             });
@@ -262,7 +270,9 @@ final class KernelPlaneSession {
           String why = made.obstacle();
           if (!why.isEmpty()) {
             hindered.complete(
-                List.of(new Difference("data plane", "in force", why, "it is tried each second")));
+                List.of(
+                    new Difference(
+                        "data plane", "in force", why, "the node retries every second")));
           }
         });
     return made.diagnose(repair)
@@ -299,7 +309,7 @@ final class KernelPlaneSession {
                   service.name(),
                   hostname,
                   new InetSocketAddress(at.toInetAddress(), port.port()),
-                  "another program of the host listens there",
+                  "another program on the host is listening on this port",
                   service.scope()));
         }
       }

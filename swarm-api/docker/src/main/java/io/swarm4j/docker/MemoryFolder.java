@@ -45,7 +45,8 @@ final class MemoryFolder {
     try {
       UserPrincipal owner = Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS);
       if (!owner.equals(Files.getOwner(probe))) {
-        throw new IOException("it belongs to the user " + owner.getName() + "; remove it");
+        throw new IOException(
+            "the directory belongs to the user " + owner.getName() + "; remove the directory");
       }
     } finally {
       Files.delete(probe);

@@ -50,7 +50,7 @@ final class PodmanMounts {
         throw unsupported(mount.target(), "a subpath");
       }
       if (source.isEmpty() && (mount.noCopy() || hasOwnDriver(mount))) {
-        throw unsupported(mount.target(), "options of a volume without a name");
+        throw unsupported(mount.target(), "options on an anonymous volume");
       }
       if (mount.noCopy() && mount.target().contains(":")) {
         throw unsupported(mount.target(), "nocopy for a path with a colon");

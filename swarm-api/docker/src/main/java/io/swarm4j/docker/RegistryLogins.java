@@ -70,7 +70,9 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
     } catch (IOException malformed) {
       // The warning below covers this case without quoting the content.
     }
-    LOG.warn("the login that came with a service is no JSON object, and is not used");
+    LOG.warn(
+        "the registry credentials of a service are ignored because they are not a valid JSON"
+            + " object");
     return Optional.empty();
   }
 
@@ -86,7 +88,8 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
     try {
       return Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(login));
     } catch (IOException impossible) {
-      throw new IllegalStateException("a login cannot be written", impossible);
+      throw new IllegalStateException(
+          "the registry credentials could not be serialized as JSON", impossible);
     }
   }
 }

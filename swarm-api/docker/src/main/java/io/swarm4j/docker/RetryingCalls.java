@@ -80,12 +80,15 @@ final class RetryingCalls {
         if (!wanted.getAsBoolean()) {
           throw new TaskFailure(
               new Reason.Stopped("stopped while the engine was unreachable"),
-              "stopped while the engine was unreachable: " + EngineFailures.text(failure));
+              "the task was stopped while the container engine was unreachable: "
+                  + EngineFailures.text(failure));
         }
         if (attempt == NOTABLE && EngineFailures.isEnginesOwn(failure)) {
-          LOG.warn("the engine fails again and again: {}", EngineFailures.text(failure));
+          LOG.warn(
+              "a call to the container engine has failed repeatedly and is still being retried: {}",
+              EngineFailures.text(failure));
         }
-        LOG.debug("the engine gave no answer, the call is repeated", failure);
+        LOG.debug("a call to the container engine failed and will be retried", failure);
       }
       watch.pause(jittered(pause));
       pause = pause.compareTo(MAX_WAIT) < 0 ? pause.multipliedBy(2) : MAX_WAIT;

@@ -13,11 +13,11 @@ final class StandardAdmission implements AdmissionPolicy {
     Privileges wanted = task.service().task().container().privileges();
     List<String> objections = new ArrayList<>();
     if (wanted.privileged()) {
-      objections.add("privileged mode is not admitted on this node");
+      objections.add("privileged mode is not allowed on this node");
     }
     wanted
         .devices()
-        .forEach(device -> objections.add("device " + device + " is not admitted on this node"));
+        .forEach(device -> objections.add("device " + device + " is not allowed on this node"));
     return objections;
   }
 }

@@ -46,7 +46,8 @@ final class StartFailures {
   synchronized String trouble() {
     return count < MIN_FAILURES || services.size() < 2
         ? ""
-        : "the engine fails to start the tasks of several services, and has started none since:"
-            + " see their errors (docker node ps) and the engine's log";
+        : "the container engine fails to start the tasks of several services, and no task has"
+            + " started since the first failure; check the tasks' errors (docker node ps) and the"
+            + " engine's log";
   }
 }

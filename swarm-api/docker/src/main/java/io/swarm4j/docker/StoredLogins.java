@@ -65,11 +65,15 @@ record StoredLogins(Path folder, String helpers) {
       // The exception is not logged, because its message could quote the credentials.
     } catch (JsonProcessingException malformed) {
       LOG.warn(
-          "image={} pulled without a stored login: {}, or a helper, gives no JSON", image, file);
+          "image={} is requested without stored credentials because {} or the output of a"
+              + " credential helper is not valid JSON",
+          image,
+          file);
       return Optional.empty();
     } catch (IOException unreadable) {
       LOG.warn(
-          "image={} pulled without the login that {} names: {}",
+          "image={} is requested without stored credentials because {} or its credential helper"
+              + " could not be read: {}",
           image,
           file,
           unreadable.getMessage());

@@ -74,7 +74,7 @@ public final class SwarmSocket implements AutoCloseable {
       return file();
     } catch (IOException failed) {
       throw new UnavailableException(
-          "the socket for tasks cannot be made in "
+          "the Engine API socket for tasks cannot be created in "
               + folder
               + ": "
               + FileErrors.reason(failed, folder),
@@ -96,7 +96,8 @@ public final class SwarmSocket implements AutoCloseable {
       Files.setPosixFilePermissions(file(), Files.getPosixFilePermissions(ofEngine));
     } catch (IOException failed) {
       LOG.warn(
-          "only tasks of this node's user can use a mount of {}: {}",
+          "the group and permissions of {} could not be copied to the socket that replaces it in"
+              + " tasks, so only tasks that run as the node's user can use that mount: {}",
           ofEngine,
           FileErrors.reason(failed, ofEngine));
     }
@@ -137,7 +138,10 @@ public final class SwarmSocket implements AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
-    String text = "mount of " + ofEngine + ": the node does not serve its Engine API yet";
+    String text =
+        "the socket "
+            + ofEngine
+            + " cannot be mounted because the node does not serve its Engine API yet";
     throw EngineFailures.startFailed(text);
   }
 
@@ -158,7 +162,7 @@ public final class SwarmSocket implements AutoCloseable {
     try {
       OwnedFolders.delete(folder);
     } catch (IOException stays) {
-      LOG.debug("{} stays", folder, stays);
+      LOG.debug("the directory {} could not be deleted", folder, stays);
     }
   }
 }

@@ -43,7 +43,7 @@ record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
    * runtime is closed or detached.
    */
   void close() {
-    step("the folder of secrets", files::close);
+    step("the directory for secrets and configs", files::close);
   }
 
   private static void step(String what, Runnable removal) {

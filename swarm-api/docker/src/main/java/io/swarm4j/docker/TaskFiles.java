@@ -107,7 +107,8 @@ final class TaskFiles {
     }
     if (!isPossible()) {
       throw EngineFailures.startFailed(
-          "secrets and configs need an engine on this machine, reached by a Unix socket, and "
+          "secrets and configs require a container engine on this machine that is reached through a"
+              + " Unix socket, and the directory "
               + MemoryFolder.MEMORY);
     }
     try {
@@ -220,7 +221,8 @@ final class TaskFiles {
     try {
       Folders.delete(folder);
     } catch (IOException failure) {
-      throw new UncheckedIOException("secrets are left in " + folder, failure);
+      throw new UncheckedIOException(
+          "secrets are left in " + folder + " because the directory could not be deleted", failure);
     }
   }
 }

@@ -53,19 +53,20 @@ final class VersionNegotiation {
   void ping() {
     try (Response response = http.execute(get("/_ping"))) {
       if (response.getStatusCode() != 200) {
-        throw new IllegalStateException("it answers with status " + response.getStatusCode());
+        throw new IllegalStateException(
+            "the engine answered a ping with HTTP status " + response.getStatusCode());
       }
       String spoken = response.getHeader("Api-Version");
       RemoteApiVersion newest = RemoteApiVersion.parseConfigWithDefault(spoken);
       if (newest == RemoteApiVersion.unknown() || !newest.isGreaterOrEqual(OLDEST)) {
         throw new UnavailableException(
-            "the engine at "
+            "the container engine at "
                 + address
-                + " speaks version '"
+                + " supports version '"
                 + (spoken == null ? "" : spoken)
-                + "' of the Engine API; "
+                + "' of the Engine API, but "
                 + OLDEST.getVersion()
-                + " (Docker 19.03) or newer is needed");
+                + " (Docker 19.03) or newer is needed; upgrade the engine");
       }
       theirNewest = newest;
       podman = response.getHeader("Libpod-Api-Version") != null;
@@ -125,7 +126,7 @@ final class VersionNegotiation {
         theirOldest = oldest.isTextual() ? RemoteApiVersion.parseConfig(oldest.asText()) : OLDEST;
       }
     } catch (IOException | RuntimeException failure) {
-      LOG.debug("engine={} does not tell its versions", address, failure);
+      LOG.debug("the API versions of engine={} could not be determined", address, failure);
     }
     return version();
   }

@@ -104,7 +104,9 @@ class BackoffRetryQueueTest {
 
     assertThat(calls.trouble())
         .isEqualTo(
-            "waits for the engine to do SIGTERM to web.1 and 1 more, since " + start + ": wedged");
+            "the node has been waiting for the container engine to complete SIGTERM to web.1 (and 1 more) since "
+                + start
+                + ": wedged");
     assertThat(attempts.size()).isBetween(40, 90);
     refusal = null;
     pass(Duration.ofSeconds(15));

@@ -107,12 +107,12 @@ class DataPathProbesTest {
 
     assertThat(check(second))
         .containsExactly(
-            "data path to node h1 at 10.0.0.1: no packets arrive from there; open UDP port 4789 from"
-                + " h1 at 10.0.0.1 to h2 at 10.0.0.2, and back");
+            "data path to node h1 at 10.0.0.1: this node receives no packets from that node; open UDP port 4789 from"
+                + " h1 at 10.0.0.1 to h2 at 10.0.0.2, and in the opposite direction");
     assertThat(check(first))
         .containsExactly(
-            "data path to node h2 at 10.0.0.2: packets from there arrive, but those from here do"
-                + " not; open UDP port 4789 from h1 at 10.0.0.1 to h2 at 10.0.0.2, and check that"
+            "data path to node h2 at 10.0.0.2: this node receives packets from that node, but"
+                + " its own packets do not arrive there; open UDP port 4789 from h1 at 10.0.0.1 to h2 at 10.0.0.2, and check that"
                 + " this address leads to h2");
   }
 

@@ -732,7 +732,7 @@ class DockerRuntimeTest {
     assertThatThrownBy(() -> DockerRuntime.builder(new RealTime(), "x").engine(nowhere).build())
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("absent.sock")
-        .hasMessageContaining("start it");
+        .hasMessageContaining("start the engine");
     assertThatThrownBy(() -> EngineAddress.of("ftp://example.test"))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("unix:///");

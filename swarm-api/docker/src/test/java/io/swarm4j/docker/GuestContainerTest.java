@@ -127,7 +127,7 @@ class GuestContainerTest {
       time.later.forEach(Runnable::run);
 
       assertThat(forgotten.exit().toCompletableFuture().join().message())
-          .isEqualTo("no container was made for it");
+          .isEqualTo("the client did not create the standalone container in time");
       CompletableFuture<Ip> runs = new CompletableFuture<>();
       created.onAddress(runs::complete);
       host.docker("start", id);

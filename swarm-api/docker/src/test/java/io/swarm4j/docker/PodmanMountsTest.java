@@ -31,10 +31,10 @@ class PodmanMountsTest {
         arguments(volume.withTarget("/data,type=bind,source=/"), "a comma"),
         arguments(Mount.bind("/a,b", "/data"), "a comma"),
         arguments(volume.withSubpath("part"), "a subpath"),
-        arguments(volume.withSource(null).withNoCopy(true), "options of a volume without a name"),
+        arguments(volume.withSource(null).withNoCopy(true), "options on an anonymous volume"),
         arguments(
             volume.withSource(null).withDriverOptions(Map.of("type", "nfs")),
-            "options of a volume without a name"),
+            "options on an anonymous volume"),
         arguments(volume.withNoCopy(true).withTarget("/data:z"), "nocopy for a path with a colon"),
         arguments(tmpfs.withOptions(List.of("noexec")), "the option noexec"),
         arguments(

@@ -39,7 +39,10 @@ public final class SilentPort implements AutoCloseable {
         filler.connect(address);
       }
     } catch (IOException taken) {
-      LOG.debug("{} could not be kept silent", address, taken);
+      LOG.debug(
+          "{} could not be occupied, so connections to it may be refused instead of timing out",
+          address,
+          taken);
     }
   }
 

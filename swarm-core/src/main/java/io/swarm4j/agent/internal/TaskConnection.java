@@ -38,7 +38,9 @@ public final class TaskConnection {
       throws IOException {
     if (!known && !ListeningSockets.includeOwn(own)) {
       throw new ConnectException(
-          "it is not known to listen on port " + port + "; declare the port in its spec or image");
+          "the task is not known to listen on port "
+              + port
+              + "; declare the port in the service's spec or in the image");
     }
     return open(null, own, streams, work);
   }

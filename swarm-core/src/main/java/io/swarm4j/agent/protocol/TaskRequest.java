@@ -63,7 +63,7 @@ public sealed interface TaskRequest {
   record Meter(UsageRequest request) implements TaskRequest {
     @Override
     public TaskId task() {
-      throw new UnsupportedOperationException("a question for usage names no single task");
+      throw new UnsupportedOperationException("a usage request does not refer to a single task");
     }
   }
 }

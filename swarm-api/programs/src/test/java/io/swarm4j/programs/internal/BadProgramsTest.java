@@ -176,7 +176,7 @@ class BadProgramsTest {
   @Test
   void aProgramThatNeverListensShowsItsLastLinesWithoutSecrets() {
     assertThat(outcome("deaf", "7099", task -> task.status().err().contains("[7100]")))
-        .contains("it does not listen on port 7099: the program has opened the ports [7100]")
+        .contains("the task does not listen on port 7099: the program has opened the ports [7100]")
         .contains("the last lines of output were: starting with password")
         .doesNotContain("Zq81xTw4");
     assertThat(swarm.services().tasks("deaf_app").get(0).status().err()).doesNotContain("Zq81xTw4");
