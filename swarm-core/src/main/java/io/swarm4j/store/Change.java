@@ -16,12 +16,14 @@ public record Change(@Nullable StoreObject before, @Nullable StoreObject after) 
 
   /** Returns the id of the changed object. */
   public Id id() {
-    return Objects.requireNonNull(after != null ? after : before, "a change has at least one side")
+    return Objects.requireNonNull(
+            after != null ? after : before, "a change must have a before or an after object")
         .id();
   }
 
   /** Returns the object after the change or, if it was deleted, the object before the change. */
   public StoreObject latest() {
-    return Objects.requireNonNull(after != null ? after : before, "a change has at least one side");
+    return Objects.requireNonNull(
+        after != null ? after : before, "a change must have a before or an after object");
   }
 }

@@ -303,7 +303,7 @@ public final class ChangeFeed implements AutoCloseable {
       try {
         executor.execute(this::drain);
       } catch (RuntimeException refused) {
-        LOG.warn("a watch ends: its executor takes no more work", refused);
+        LOG.warn("a watch was closed because its executor rejected a task", refused);
         close();
       }
     }
@@ -355,7 +355,9 @@ public final class ChangeFeed implements AutoCloseable {
         wake();
         throw failedTest;
       } catch (Throwable fault) {
-        LOG.error("a watcher failed; it continues with the next change", fault);
+        LOG.error(
+            "a change listener threw an exception; the watch continues with the next commit",
+            fault);
       }
     }
 

@@ -66,7 +66,7 @@ public final class FeatureGate {
    */
   public static void finishUpgrade(Transaction tx) {
     if (tx.cluster().featureLevel() < FeatureLevel.LATEST) {
-      raise(tx, FeatureLevel.LATEST, "the upgrade is not finished");
+      raise(tx, FeatureLevel.LATEST, "the upgrade cannot be finished");
     }
   }
 
@@ -75,9 +75,9 @@ public final class FeatureGate {
     if (!lagging.isEmpty()) {
       throw new ConflictException(
           why
-              + ": these nodes do not know feature level "
+              + ": these nodes do not support feature level "
               + level
-              + " yet, or cannot be asked: "
+              + " yet, or are down: "
               + String.join(", ", lagging)
               + "; upgrade them, or start those that are down, and try again");
     }

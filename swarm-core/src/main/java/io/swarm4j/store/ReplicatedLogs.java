@@ -44,6 +44,7 @@ public interface ReplicatedLogs {
    */
   default List<? extends ReplicatedLog> of(
       Path directory, List<String> managers, Time time, BiPredicate<String, String> carries) {
-    throw new UnsupportedOperationException(getClass().getName() + " supports no faults");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support fault injection");
   }
 }

@@ -82,7 +82,9 @@ public final class Rewind {
       step.undos().forEach(undo -> undo.takeBack(objects));
     } catch (RuntimeException garbage) {
       throw new CorruptDataException(
-          "the history does not fit the state before revision " + step.revision(), garbage);
+          "the stored history is inconsistent with the state and cannot be read before revision "
+              + step.revision(),
+          garbage);
     }
     advance();
     if (!seen.rule().isNone()) {

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
   private static final String UNKNOWN_FATE =
-      "leadership was lost before the change was confirmed;"
-          + " read the state again before you repeat it";
+      "leadership was lost before the change was confirmed, so it may or may not have been applied;"
+          + " read the state again before you retry";
 
   private final Loop loop;
   private final Log log;
@@ -196,7 +196,7 @@ public final class Store implements AutoCloseable {
   private void refused(Pending pending, Throwable failure) {
     if (inFlight.contains(pending)) {
       LOG.warn("revision {} was not committed: {}", pending.entry.revision(), cause(failure));
-      LOG.debug("this became of it", failure);
+      LOG.debug("the commit failed with this exception", failure);
       List<Pending> tail = dropTail();
       tail.forEach(
           dropped ->
@@ -237,7 +237,8 @@ public final class Store implements AutoCloseable {
   }
 
   private static UnavailableException notLeading() {
-    return new UnavailableException("this manager does not lead the swarm; ask the leader");
+    return new UnavailableException(
+        "this manager does not lead the swarm; send the request to the leader");
   }
 
   private void apply(LogEntry entry) {
@@ -274,7 +275,8 @@ public final class Store implements AutoCloseable {
 
   private void refuse(LogEntry entry) {
     LOG.info(
-        "entry refused: revision={} term={}, expected revision={} term>={}",
+        "a stale or out-of-order log entry was rejected: revision={} term={}, expected revision={}"
+            + " term>={}",
         entry.revision(),
         entry.term(),
         committed.revision() + 1,
@@ -288,7 +290,7 @@ public final class Store implements AutoCloseable {
       try {
         listener.accept(commit);
       } catch (RuntimeException fault) {
-        LOG.error("a listener failed on revision {}", commit.revision(), fault);
+        LOG.error("a commit listener failed on revision {}", commit.revision(), fault);
       }
     }
   }

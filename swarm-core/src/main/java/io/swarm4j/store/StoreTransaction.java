@@ -184,7 +184,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
             payloadBytes + bytes <= MAX_PAYLOAD,
             "data",
             (payloadBytes + bytes) + " bytes of secrets and configs",
-            "at most " + MAX_PAYLOAD + " at a time: create some of them first")
+            "at most "
+                + MAX_PAYLOAD
+                + " bytes per request; create some of the secrets and configs in a separate request"
+                + " first")
         .orThrow();
     payloadBytes += bytes;
   }
@@ -250,7 +253,11 @@ public final class StoreTransaction extends StateReader implements Transaction {
     }
     if (!dropped.isEmpty()) {
       throw new IllegalStateException(
-          "service " + after.name() + " would lose spec versions " + dropped + ", which tasks run");
+          "service "
+              + after.name()
+              + " would lose spec versions "
+              + dropped
+              + ", which tasks still use");
     }
   }
 

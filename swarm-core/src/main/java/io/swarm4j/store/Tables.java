@@ -111,7 +111,8 @@ record Tables(
     for (TaskId id : ids) {
       Task task = tasks.get(id);
       if (task == null) {
-        throw new IllegalStateException("an index names task " + id + ", which does not exist");
+        throw new IllegalStateException(
+            "a task index refers to task " + id + ", which does not exist");
       }
       target.add(task);
     }

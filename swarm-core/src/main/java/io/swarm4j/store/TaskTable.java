@@ -145,7 +145,8 @@ final class TaskTable implements TaskIndex {
   private Task existing(TaskId id) {
     Task task = tasks.get(id);
     if (task == null) {
-      throw new IllegalStateException("an index names task " + id + ", which does not exist");
+      throw new IllegalStateException(
+          "a task index refers to task " + id + ", which does not exist");
     }
     return task;
   }

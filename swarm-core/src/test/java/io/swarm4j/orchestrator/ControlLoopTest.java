@@ -269,7 +269,8 @@ class ControlLoopTest {
 
     assertThatThrownBy(submit(tx -> 1)::join)
         .isInstanceOf(CompletionException.class)
-        .hasMessageContaining("this manager does not lead the swarm; ask the leader");
+        .hasMessageContaining(
+            "this manager does not lead the swarm; send the request to the leader");
     assertThat(first.ends).isEqualTo(1);
   }
 

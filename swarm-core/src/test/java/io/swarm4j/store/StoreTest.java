@@ -185,7 +185,7 @@ class StoreTest {
     assertThatThrownBy(
             () -> tx.put(current.withNewSpec(ServiceSpec.of("web", "httpd"), 3, Set.of())))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("would lose spec versions [1], which tasks run");
+        .hasMessageContaining("would lose spec versions [1], which tasks still use");
     tx.delete(task.id());
     Service trimmed = tx.put(current.withNewSpec(ServiceSpec.of("web", "httpd"), 3, Set.of()));
     assertThat(trimmed.history()).hasSize(3);

@@ -39,7 +39,7 @@ final class Batch {
       int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
       if (length < 0 || length > in.remaining()) {
         throw new CorruptDataException(
-            "a log entry of " + joined.length + " bytes ends inside of a transaction");
+            "a log entry of " + joined.length + " bytes ends in the middle of a transaction");
       }
       entries.add(CODEC.decode(LogEntry.class, in.slice().limit(length)));
       in.position(in.position() + length);

@@ -68,7 +68,7 @@ final class CleanStop {
           String.format(
               Locale.ROOT,
               "%s is cut short, damaged or missing: the log ends with entry %d, but ended with"
-                  + " entry %d when the manager stopped. Bring the file back, or move the manager's"
+                  + " entry %d when the manager stopped. Restore the file, or move the manager's"
                   + " data directory aside and let it join again, or restore a backup. If there is"
                   + " no other manager and no backup, delete %s to accept the loss",
               group.resolve(lines.get(1)),
@@ -79,7 +79,7 @@ final class CleanStop {
     for (int i = 0; i < WITHOUT_CHECKSUM.size(); i++) {
       Path other = group.resolve(LogFiles.ENTRIES).resolve(WITHOUT_CHECKSUM.get(i));
       if (!checksum(other).equals(lines.get(2 + i))) {
-        throw Damage.of(other, new IOException("it is not as it was when the manager stopped"));
+        throw Damage.of(other, new IOException("it has changed since the manager stopped"));
       }
     }
   }

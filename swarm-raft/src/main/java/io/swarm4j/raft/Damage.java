@@ -29,15 +29,16 @@ final class Damage {
   static CorruptDataException missing(String part) {
     return new CorruptDataException(
         part
-            + " is missing. Bring it back, or move the manager's data directory aside and let it"
+            + " is missing. Put it back, or move the manager's data directory aside and let it"
             + " join again, or restore a backup");
   }
 
   static CorruptDataException unknown(Path file) {
     return new CorruptDataException(
         file
-            + " is no file of a manager's log that this version knows. Give it its former name if"
-            + " it was renamed, start the version that wrote it, or move it out of the directory");
+            + " is not a file that this version expects in a manager's log. Restore its original"
+            + " name if it was renamed, start the version that wrote it, or move it out of the"
+            + " directory");
   }
 
   /**

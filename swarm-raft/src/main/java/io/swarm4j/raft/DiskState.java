@@ -46,7 +46,8 @@ final class DiskState {
     this.seal = new Seal(keys, Chance.secure());
     this.member =
         MemberFile.read(directory)
-            .orElseThrow(() -> new NotFoundException(directory + " holds no manager's log"));
+            .orElseThrow(
+                () -> new NotFoundException(directory + " does not contain a manager's log"));
     this.members.addAll(member.founders());
   }
 

@@ -107,9 +107,10 @@ final class GroupMigration {
       throw new ConflictException(
           String.format(
               Locale.ROOT,
-              "%s has the data of %d of the swarm's %d managers, and %d are needed to know what was"
-                  + " confirmed last: %s missing. Bring back their folders; if they are lost for"
-                  + " good, RaftRecovery.forceNewGroup lets %s continue alone with what it has",
+              "%s has the data of %d of the swarm's %d managers, and %d are needed to determine the"
+                  + " last committed state: %s missing. Restore the missing folders. If they are"
+                  + " permanently lost, RaftRecovery.forceNewGroup lets %s continue alone with its"
+                  + " own data",
               directory,
               all - missing.size(),
               all,
@@ -171,7 +172,7 @@ final class GroupMigration {
       throw new UnavailableException(
           "the swarm in "
               + directory
-              + " could not be given other managers: "
+              + " could not be migrated to a new set of managers: "
               + FileErrors.reason(failed, directory),
           failed);
     }
@@ -208,9 +209,9 @@ final class GroupMigration {
       throw new UnavailableException(
           "the swarm in "
               + directory
-              + " has new managers in "
+              + " has the folders of its new managers in "
               + next
-              + ", but: "
+              + ", but they could not be moved into place: "
               + FileErrors.reason(failed, next),
           failed);
     }

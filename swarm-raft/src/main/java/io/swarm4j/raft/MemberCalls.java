@@ -35,7 +35,7 @@ record MemberCalls(Function<X509Certificate, BooleanSupplier> standing)
         } else if (!ended) {
           ended = true;
           call.close(
-              Status.PERMISSION_DENIED.withDescription("the caller is no manager of this swarm"),
+              Status.PERMISSION_DENIED.withDescription("the caller is not a manager of this swarm"),
               new Metadata());
         }
       }
@@ -57,8 +57,8 @@ record MemberCalls(Function<X509Certificate, BooleanSupplier> standing)
         return certificate;
       }
     } catch (SSLPeerUnverifiedException none) {
-      throw new IllegalStateException("a connection without a certificate", none);
+      throw new IllegalStateException("a Raft connection has no client certificate", none);
     }
-    throw new IllegalStateException("a connection without TLS");
+    throw new IllegalStateException("a Raft connection does not use TLS");
   }
 }

@@ -116,7 +116,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
       throw new UnavailableException(
           "the log of manager "
               + id
-              + " cannot be kept in "
+              + " cannot be stored in "
               + directory
               + ": "
               + FileErrors.reason(failed, directory),

@@ -129,7 +129,8 @@ final class MemberResolver extends NameResolverProvider {
       Optional<InetSocketAddress> address =
           books().flatMap(book -> book.find(member).stream()).findFirst();
       if (address.isEmpty()) {
-        told.onError(Status.UNAVAILABLE.withDescription("no address of manager " + member));
+        told.onError(
+            Status.UNAVAILABLE.withDescription("no address is known for manager " + member));
         return;
       }
       InetSocketAddress found = address.get();

@@ -57,7 +57,7 @@ record MembershipChange(List<String> members, String member) {
           String.format(
               Locale.ROOT,
               "without manager %s, %d of %d managers would be reachable, and %d are needed for a"
-                  + " quorum; bring back %s first, or remove that one instead",
+                  + " quorum; bring back %s first, or remove the unreachable manager instead",
               member,
               reachable,
               left.size(),

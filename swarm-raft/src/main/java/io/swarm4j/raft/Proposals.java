@@ -77,7 +77,7 @@ final class Proposals {
    * queued.
    */
   void begin(long newTerm) {
-    restart(newTerm, "leadership began anew", null);
+    restart(newTerm, "a new leadership term began before the change was sent", null);
   }
 
   /** Fails all queued entries, and rejects new entries until {@link #begin} is called. */
@@ -135,8 +135,8 @@ final class Proposals {
     String why =
         String.format(
             Locale.ROOT,
-            "a change of %d objects makes an entry of %d bytes, and the log takes %d at most; make"
-                + " it in several steps",
+            "a change of %d objects needs a log entry of %d bytes, but the limit is %d bytes; split"
+                + " the change into several steps",
             entry.size(),
             length,
             MAX_LENGTH);
@@ -206,7 +206,8 @@ final class Proposals {
     }
     String why =
         failure == null
-            ? "every manager refused the change: it was made under an earlier leadership"
+            ? "the managers rejected the change because it was proposed in an earlier leadership"
+                + " term"
             : "it is not known whether the change was committed: " + failure.getMessage();
     fail(load.entries, why, failure);
     boolean present;

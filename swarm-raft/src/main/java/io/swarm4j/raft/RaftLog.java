@@ -124,7 +124,8 @@ public final class RaftLog implements ReplicatedLog {
         .thenAccept(
             accepted -> {
               if (!accepted) {
-                throw new ConflictException("another call has rotated the data key meanwhile");
+                throw new ConflictException(
+                    "the data key was rotated concurrently by another call");
               }
             });
   }
@@ -218,7 +219,7 @@ public final class RaftLog implements ReplicatedLog {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                LOG.debug("no leadership to give up: {}", failure.getMessage());
+                LOG.debug("this manager could not step down as leader: {}", failure.getMessage());
               }
             });
   }

@@ -282,7 +282,11 @@ final class RaftNode implements AutoCloseable {
       try {
         MemberFile.reached(options.directory(), level);
       } catch (SwarmException failed) {
-        LOG.warn("the feature level {} was not noted: {}", level, failed.getMessage());
+        LOG.warn(
+            "feature level {} could not be recorded in the manager's directory; the next start"
+                + " tries again: {}",
+            level,
+            failed.getMessage());
       }
     }
 
@@ -300,7 +304,8 @@ final class RaftNode implements AutoCloseable {
     public void directoryDeleted() {
       logFailed(
           new IOException(
-              "the directory was deleted; what is confirmed is in memory, and a backup saves it"));
+              "the directory was deleted; the committed state is still in memory, and you can save"
+                  + " it with a backup"));
     }
 
     @Override
@@ -309,8 +314,9 @@ final class RaftNode implements AutoCloseable {
           new UnavailableException(
               "manager "
                   + options.id()
-                  + " takes no part in the swarm: its log was closed, because it was removed from"
-                  + " the managers or after an error that its output shows. Start the node again"));
+                  + " takes no part in the swarm: its log was closed, either because the node was"
+                  + " removed from the managers or after an error that is shown in the node's"
+                  + " output. Start the node again"));
     }
 
     @Override
@@ -328,7 +334,10 @@ final class RaftNode implements AutoCloseable {
 
     @Override
     public void overtaken(String successor) {
-      LOG.warn("manager {} hands the lead to {}, which can write", options.id(), successor);
+      LOG.warn(
+          "manager {} is transferring leadership to {}, because its own disk has stalled",
+          options.id(),
+          successor);
       // DiskWatch calls this method again if the transfer fails.
       var unused = transferLeadership(successor);
     }
@@ -336,7 +345,7 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void recovered() {
       diskStalled = false;
-      LOG.info("the disk of manager {} answers again", options.id());
+      LOG.info("the disk of manager {} is responding again", options.id());
     }
   }
 
@@ -350,7 +359,8 @@ final class RaftNode implements AutoCloseable {
             String.format(
                 Locale.ROOT,
                 "manager %s cannot write its log: the disk of %s has completed no write for more"
-                    + " than %d s. The manager continues when the disk does; check the disk",
+                    + " than %d s. The manager resumes when the disk responds again; check the"
+                    + " disk",
                 options.id(),
                 options.directory(),
                 options.timing().diskTimeout().toSeconds()))
@@ -463,7 +473,7 @@ final class RaftNode implements AutoCloseable {
                             + options.id()
                             + " has handed leadership to "
                             + successor
-                            + "; ask that one to remove it")));
+                            + "; send the removal request to the new leader")));
   }
 
   CompletionStage<@Nullable Void> transferLeadership(@Nullable String member) {
@@ -584,7 +594,7 @@ final class RaftNode implements AutoCloseable {
       }
       CleanStop.write(GroupFolders.of(options.directory(), options.group()));
     } catch (IOException | RuntimeException failed) {
-      LOG.warn("manager {} did not end gracefully", options.id(), failed);
+      LOG.warn("manager {} did not shut down cleanly", options.id(), failed);
     }
   }
 }

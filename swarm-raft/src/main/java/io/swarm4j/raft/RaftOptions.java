@@ -72,7 +72,7 @@ public record RaftOptions(
             founders.isEmpty() || founders.contains(id),
             "founders",
             founders,
-            "none, or " + id + " among them")
+            "an empty list, or a list that contains " + id)
         .that(snapshotAfter > 0, "snapshotAfter", snapshotAfter, "1 or more")
         .orThrow();
   }

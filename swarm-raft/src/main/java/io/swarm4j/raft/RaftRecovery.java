@@ -75,7 +75,7 @@ public final class RaftRecovery {
         || now.lastIndex() != plan.lastIndex()
         || now.lastTerm() != plan.lastTerm()) {
       throw new ConflictException(
-          plan.directory() + " has changed since the plan was made; look at it again");
+          plan.directory() + " has changed since the plan was made; create a new recovery plan");
     }
     UUID group = randomGroup();
     Path workshop = plan.directory().resolve("recovery.tmp");
@@ -100,7 +100,7 @@ public final class RaftRecovery {
       FileTrees.delete(workshop);
     } catch (IOException failed) {
       throw new UnavailableException(
-          "the new group could not be made in "
+          "the new Raft group could not be created in "
               + plan.directory()
               + ": "
               + FileErrors.reason(failed, plan.directory()),
@@ -121,7 +121,7 @@ public final class RaftRecovery {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     try {
       if (Files.exists(file) && !mayBeReplaced(file)) {
-        throw new ConflictException(file + " exists and is no backup; name another file");
+        throw new ConflictException(file + " exists and is not a backup; choose another file");
       }
       var unused = new SnapshotFile(sealOf(key)).write(temporary, state);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
@@ -158,15 +158,16 @@ public final class RaftRecovery {
         return new SealedState(sealOf(key)).read(in);
       }
     } catch (NoSuchFileException missing) {
-      throw new NotFoundException("there is no backup " + file + "; name a file that exists");
+      throw new NotFoundException(
+          "the backup " + file + " does not exist; specify an existing file");
     } catch (NewerDataException newer) {
       throw newer.in(file);
     } catch (CorruptDataException damage) {
       throw new CorruptDataException(
           String.format(
               Locale.ROOT,
-              "backup %s cannot be restored (%s): give the key that was printed with it, or take"
-                  + " another backup",
+              "backup %s cannot be restored (%s): specify the key that was printed when the backup"
+                  + " was written, or use another backup",
               file,
               damage.getMessage()),
           damage);
@@ -175,7 +176,7 @@ public final class RaftRecovery {
           file + " cannot be read: " + FileErrors.reason(failed, file), failed);
     }
     throw new CorruptDataException(
-        file + " is no backup of a swarm; name the file that was written as one");
+        file + " is not a backup of a swarm; specify a file that was written by a backup");
   }
 
   /**

@@ -286,7 +286,9 @@ final class RaftSnapshots implements AutoCloseable {
         then.run();
       }
     } catch (IOException | RuntimeException failed) {
-      LOG.warn("no snapshot was taken; the log grows until one succeeds", failed);
+      LOG.warn(
+          "a snapshot could not be written; the log keeps growing until a snapshot succeeds",
+          failed);
     } finally {
       synchronized (this) {
         rest(Duration.between(begun, clock.get()));

@@ -34,7 +34,7 @@ public record RecoveryPlan(
   public String describe() {
     return String.format(
         Locale.ROOT,
-        "manager %s would continue alone with revision %d (entry %d of leadership %d): %d nodes, %d"
+        "manager %s would continue alone with revision %d (entry %d of term %d): %d nodes, %d"
             + " services, %d tasks, %d secrets, %d configs, %d networks.%nManagers given up: %s.%n"
             + "Lost: every change after revision %d that only they have confirmed.",
         survivor,

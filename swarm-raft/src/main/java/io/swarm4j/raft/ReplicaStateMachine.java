@@ -228,7 +228,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(step.run());
       } catch (KeysUnavailableException later) {
         if (tries == 0) {
-          LOG.warn("{} lacks a data key, and keeps asking: {}", getId(), later.getMessage());
+          LOG.warn(
+              "manager {} is missing a data key and keeps trying to fetch it: {}",
+              getId(),
+              later.getMessage());
         }
         halted = isStoppedWithin(KEYS_RETRY_MILLIS);
       } catch (IOException | RuntimeException failed) {
@@ -292,7 +295,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
       boolean accepted = rotation.apply(entry, at.getIndex());
       updateLastAppliedTermIndex(at);
       if (accepted) {
-        LOG.info("data key rotated: index={} keys={}", at.getIndex(), seal.ring());
+        LOG.info("the data key was rotated: index={} keys={}", at.getIndex(), seal.ring());
         snapshots.hurry();
       }
       snapshots.applied(at, revision, entry.remaining(), replica);
@@ -330,7 +333,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private boolean accept(LogEntry entry, TermIndex at) {
     if (!follows(entry, at, revision, snapshots.folder())) {
       LOG.info(
-          "entry refused: index={} revision={} term={}, expected revision={} term={}",
+          "a stale or out-of-order log entry was rejected: index={} revision={} term={}, expected"
+              + " revision={} term={}",
           at.getIndex(),
           entry.revision(),
           entry.term(),
@@ -382,7 +386,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
           replica.leadershipGained(info.getCurrentTerm());
         }
       } catch (IOException closed) {
-        LOG.debug("leadership came too late: {}", closed.toString());
+        LOG.debug("this manager was elected after its log had closed: {}", closed.toString());
       }
     }
   }

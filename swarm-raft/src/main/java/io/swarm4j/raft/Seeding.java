@@ -84,11 +84,12 @@ final class Seeding {
       }
       if (!begun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new UnavailableException(
-            "the new group in " + directories.values() + " did not begin in time");
+            "the new Raft group in " + directories.values() + " did not start in time");
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while a group was made", stop);
+      throw new UnavailableException(
+          "the thread was interrupted while it created a Raft group", stop);
     } finally {
       closeTogether(logs, time);
     }

@@ -49,8 +49,8 @@ final class SnapshotFile {
       throw new CorruptDataException(
           String.format(
               Locale.ROOT,
-              "snapshot %s is %s. Move the manager's data directory aside and let it join again, or"
-                  + " restore a backup",
+              "snapshot %s cannot be read: %s. Move the manager's data directory aside and let it"
+                  + " join again, or restore a backup",
               file,
               damage.getMessage()),
           damage);

@@ -160,7 +160,7 @@ class LogFilesTest {
     Files.createDirectories(folder.resolve(name).getParent());
     Files.writeString(folder.resolve(name), "x");
 
-    assertRefused(name, "that this version knows");
+    assertRefused(name, "that this version expects");
   }
 
   @Test

@@ -268,7 +268,7 @@ class RaftLogTest {
             List.of());
 
     assertThatThrownBy(() -> leader.log.propose(entry).toCompletableFuture().get())
-        .hasMessageContaining("the log takes 8323072 at most");
+        .hasMessageContaining("the limit is 8323072 bytes");
 
     TestManager next = group.awaitLeaderAfter(leader.term());
     next.writeAndAwait("after");

@@ -162,7 +162,7 @@ class RecoveryTest {
     for (Path taken : new Path[] {other, directory}) {
       assertThatThrownBy(() -> RaftRecovery.backup(View.EMPTY, taken, key))
           .isInstanceOf(ConflictException.class)
-          .hasMessageContaining("is no backup; name another file");
+          .hasMessageContaining("is not a backup; choose another file");
     }
     assertThat(other).hasContent("init = true");
   }

@@ -108,8 +108,8 @@ final class CodecFactory {
       throw new SwarmException(
           String.format(
               Locale.ROOT,
-              "%s has %d components, and %d are possible: put some of them into a record of their"
-                  + " own",
+              "%s has %d components, but at most %d are supported; move some of them into a nested"
+                  + " record",
               type.getName(),
               declared.length,
               RecordValueCodec.MAX_COMPONENTS));

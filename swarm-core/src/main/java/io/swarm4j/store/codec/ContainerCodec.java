@@ -53,7 +53,7 @@ abstract class ContainerCodec extends ValueCodec {
 
   static Object requireElement(@Nullable Object element) {
     if (element == null) {
-      throw new CodecFailure("null among the elements");
+      throw new CodecFailure("a collection contains a null element");
     }
     return element;
   }

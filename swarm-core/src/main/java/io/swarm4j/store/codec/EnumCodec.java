@@ -67,7 +67,7 @@ final class EnumCodec extends ValueCodec {
       throw new CodecFailure(
           "tag "
               + tag
-              + " is no constant of "
+              + " does not match a constant of "
               + type.getName()
               + ", which has "
               + constants.values());

@@ -58,7 +58,7 @@ final class MapCodec extends ContainerCodec {
     for (int i = 0; i < size; i++) {
       Object key = keys.read(in);
       if (map.put(key, values.read(in)) != null) {
-        throw new CodecFailure("the key " + key + " comes twice");
+        throw new CodecFailure("the key " + key + " occurs twice in a map");
       }
     }
     return Collections.unmodifiableMap(map);

@@ -200,7 +200,7 @@ public final class RecordCodec {
       return known;
     }
     CodecFactory factory = new CodecFactory(codecs);
-    ValueCodec codec = factory.codec(type, "asked for directly");
+    ValueCodec codec = factory.codec(type, "the top-level type");
     codecs.putAll(factory.codecs());
     return codec;
   }

@@ -221,7 +221,10 @@ final class RecordValueCodec extends ValueCodec {
         throw error;
       }
       throw new CodecFailure(
-          "the constructor of " + type.getSimpleName() + " refuses: " + refused.getMessage(),
+          "the constructor of "
+              + type.getSimpleName()
+              + " rejected the values: "
+              + refused.getMessage(),
           refused);
     }
   }

@@ -68,7 +68,7 @@ final class ScalarCodec<T> extends ValueCodec {
   private static long nanos(Input in) {
     long nanos = in.readVarint();
     if (nanos < 0 || nanos > 999_999_999) {
-      throw new CodecFailure(nanos + " is not a number of nanoseconds below one second");
+      throw new CodecFailure(nanos + " is not a valid number of nanoseconds (0 to 999999999)");
     }
     return nanos;
   }

@@ -88,7 +88,7 @@ final class SealedCodec extends ValueCodec {
       throw new CodecFailure(
           String.format(
               Locale.ROOT,
-              "tag %d is no permitted type of %s, which has %s",
+              "tag %d does not match a permitted type of %s, which has %s",
               tag,
               type.getName(),
               byTag.values().stream().map(known -> known.type.getSimpleName()).toList()));

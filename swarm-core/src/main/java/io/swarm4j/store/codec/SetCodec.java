@@ -48,7 +48,7 @@ final class SetCodec extends ContainerCodec {
     for (int i = 0; i < size; i++) {
       Object each = element.read(in);
       if (!elements.add(each)) {
-        throw new CodecFailure("the element " + each + " comes twice");
+        throw new CodecFailure("the element " + each + " occurs twice in a set");
       }
     }
     return Collections.unmodifiableSet(elements);

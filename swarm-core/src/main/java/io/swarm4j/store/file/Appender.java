@@ -141,12 +141,12 @@ final class Appender {
         new StorageException(
             String.format(
                 Locale.ROOT,
-                "The log in %s cannot be written (%s); it takes no more records until it is"
+                "The log in %s cannot be written (%s); it accepts no more records until it is"
                     + " opened again",
                 directory,
                 cause),
             cause);
-    LOG.error("log failed: directory={}", directory, cause);
+    LOG.error("the log in {} cannot be written and accepts no more records", directory, cause);
     List<Entry> lost = new ArrayList<>(batch);
     synchronized (lock) {
       refusal = failure;
@@ -170,7 +170,7 @@ final class Appender {
       try {
         directoryLock.close();
       } catch (IOException failed) {
-        LOG.warn("lock not released: directory={}", directory, failed);
+        LOG.warn("the lock on the directory {} could not be released", directory, failed);
       }
     }
   }

@@ -142,10 +142,10 @@ public final class DurableLog implements Log {
       if (LocalizedNames.areIn(directory)) {
         throw new CorruptDataException(
             directory
-                + " holds two swarms, because versions up to 0.2.0 did not find the log of a single"
-                + " manager under a locale with digits of its own. Move its files (segment-*,"
-                + " snapshot-*, data-keys*) into another directory, where they open as a swarm of"
-                + " their own");
+                + " contains two swarms, because versions up to 0.2.0 did not find the log of a"
+                + " single manager under a locale with non-ASCII digits. Move the files of that log"
+                + " (segment-*, snapshot-*, data-keys*) into another directory, where they can be"
+                + " opened as a separate swarm");
       }
       Disk moved = NioDisk.at(target);
       for (Path file : files.filter(DurableLog::isPartOfOne).toList()) {
@@ -244,7 +244,10 @@ public final class DurableLog implements Log {
             return state;
           });
     } catch (IOException | RuntimeException failed) {
-      LOG.warn("no snapshot was taken; the log in {} grows until one succeeds", directory, failed);
+      LOG.warn(
+          "a snapshot could not be written; the log in {} keeps growing until a snapshot succeeds",
+          directory,
+          failed);
     } finally {
       snapshotting.set(false);
     }
@@ -380,7 +383,7 @@ public final class DurableLog implements Log {
         throw new CorruptDataException(
             "The log in "
                 + directory
-                + " goes from revision "
+                + " is damaged: it jumps from revision "
                 + lastRevision()
                 + " to "
                 + entry.revision()

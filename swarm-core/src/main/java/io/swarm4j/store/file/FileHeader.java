@@ -72,7 +72,11 @@ record FileHeader(Kind kind, long index, long term) {
     FileHeader header = new FileHeader(kind, bytes.getLong(INDEX_AT), bytes.getLong(TERM_AT));
     if (header.index != nameIndex) {
       throw new DamageException(
-          file, INDEX_AT, "the file is about index " + header.index + ": it was renamed");
+          file,
+          INDEX_AT,
+          "the header has index "
+              + header.index
+              + ", which does not match the file name; the file was renamed");
     }
     return header;
   }

@@ -42,7 +42,8 @@ public final class HistoryRoom {
     long free = free(directory);
     if (free < RESERVED + 2 * StoredHistory.bytes(state)) {
       LOG.warn(
-          "the history is not kept over a restart, since {} has only {} MB left; free more space",
+          "the swarm's change history is left out of the snapshot and will not survive a restart,"
+              + " because {} has only {} MB left; free more space",
           directory,
           free >> 20);
       return attempt.write(StoredHistory.forgotten(state));
@@ -53,7 +54,10 @@ public final class HistoryRoom {
       T written =
           // If this attempt fails too, the history was not the cause, and the exception propagates.
           attempt.write(StoredHistory.forgotten(state));
-      LOG.warn("the history is not kept over a restart: it cannot be written", failed);
+      LOG.warn(
+          "the swarm's change history could not be written to the snapshot and will not survive a"
+              + " restart",
+          failed);
       return written;
     }
   }

@@ -93,7 +93,7 @@ final class LocalizedNames {
       for (Named doubtful : doubtfulSnapshots(directory)) {
         Path aside = directory.resolve(doubtful.asciiName() + SUPERSEDED);
         Files.move(doubtful.file(), aside);
-        LOG.warn("a snapshot that can be of an earlier swarm is kept as {}", aside);
+        LOG.warn("a snapshot that may belong to an earlier swarm was renamed to {}", aside);
       }
       disk.sync();
       disk.create(RENAMING).close();
@@ -107,7 +107,7 @@ final class LocalizedNames {
     disk.sync();
     disk.delete(RENAMING);
     disk.sync();
-    LOG.info("the files of the log in {} have names with ASCII digits now", directory);
+    LOG.info("the log files in {} were renamed to use ASCII digits", directory);
   }
 
   /**
@@ -139,11 +139,12 @@ final class LocalizedNames {
   private static CorruptDataException severalLogs(Path directory, String files) {
     return new CorruptDataException(
         directory
-            + " holds the logs of several swarms, because versions up to 0.2.0 began a new one"
-            + " under a locale with digits of its own: "
+            + " contains the logs of several swarms, because versions up to 0.2.0 started a new"
+            + " swarm under a locale with non-ASCII digits: "
             + files
-            + ". Keep the files of one here, and move the others into another directory; with a"
-            + " copy of data-keys and data-keys.key, that opens as a swarm of its own");
+            + ". Keep the files of one swarm here, and move the others into another directory. With"
+            + " a copy of data-keys and data-keys.key, that directory can be opened as a separate"
+            + " swarm");
   }
 
   private static String describe(List<Named> files) throws IOException {

@@ -158,7 +158,7 @@ public final class LogFile implements AutoCloseable {
       throw new SwarmException(
           String.format(
               Locale.ROOT,
-              "A record of %d bytes is too long: %d is possible",
+              "A log record of %d bytes is too long; the limit is %d bytes",
               payload.length,
               Frame.MAX_LENGTH));
     }
@@ -188,7 +188,8 @@ public final class LogFile implements AutoCloseable {
         throw new SwarmException(
             String.format(
                 Locale.ROOT,
-                "A snapshot of index %d is too early: the log in %s is on disk up to %d",
+                "A snapshot at index %d cannot be written yet, because the log in %s is only on"
+                    + " disk up to %d",
                 index,
                 directory,
                 writer.syncedIndex()));
@@ -226,7 +227,11 @@ public final class LogFile implements AutoCloseable {
       disk.delete(FileNames.snapshot(snapshotBefore));
       writer.dropThrough(snapshotIndex);
     } catch (IOException failed) {
-      LOG.warn("old files not deleted: directory={}", directory, failed);
+      LOG.warn(
+          "obsolete log files in {} could not be deleted; they are deleted when the log is next"
+              + " opened",
+          directory,
+          failed);
     }
   }
 

@@ -72,8 +72,8 @@ final class LogRecovery {
       if (FileNames.isUnknown(name)) {
         throw new CorruptDataException(
             disk.describe(name)
-                + " is named like a part of the log, but not as this version names them; give it"
-                + " its former name, or move it out of the directory");
+                + " looks like a log file, but this version does not recognize its name; restore"
+                + " its original name, or move it out of the directory");
       }
     }
   }
@@ -115,7 +115,7 @@ final class LogRecovery {
       Snapshots.verify(disk, index);
       return true;
     } catch (DamageException damage) {
-      LOG.warn("snapshot moved aside: {}", damage.getMessage());
+      LOG.warn("a damaged snapshot is moved aside: {}", damage.getMessage());
       return false;
     }
   }
@@ -155,7 +155,8 @@ final class LogRecovery {
       if (!options.salvage()) {
         throw refused(damage);
       }
-      LOG.warn("log cut off before record {}: {}", lastIndex + 1, damage.getMessage());
+      LOG.warn(
+          "the damaged log is truncated before record {}: {}", lastIndex + 1, damage.getMessage());
       return cutOff(first);
     }
   }
@@ -192,7 +193,8 @@ final class LogRecovery {
     if (torn) {
       tornTail = new Opened.TornTail(newest.file(), newest.position());
       LOG.warn(
-          "an interrupted write was cut off: file={} offset={} lastIndex={}",
+          "an interrupted write was removed from the end of the log: file={} offset={}"
+              + " lastIndex={}",
           newest.file(),
           newest.position(),
           lastIndex);
@@ -232,7 +234,7 @@ final class LogRecovery {
   private DamageException missing(long index) {
     return new DamageException(
         disk.describe(FileNames.segment(index))
-            + " is missing, or the earlier segment that has record "
+            + " is missing, or an earlier segment is missing that contains record "
             + index);
   }
 

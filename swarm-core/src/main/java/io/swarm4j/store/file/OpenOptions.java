@@ -59,7 +59,7 @@ public final class OpenOptions {
       throw new SwarmException(
           String.format(
               Locale.ROOT,
-              "segmentBytes is %d; use %d to %d",
+              "segmentBytes is %d, but must be between %d and %d",
               bytes,
               MIN_SEGMENT_BYTES,
               MAX_SEGMENT_BYTES));

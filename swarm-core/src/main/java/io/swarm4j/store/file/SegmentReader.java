@@ -68,7 +68,7 @@ final class SegmentReader {
       return null;
     }
     if (frame.index() != next) {
-      throw damage("record " + frame.index() + " where record " + next + " belongs");
+      throw damage("the file has record " + frame.index() + " where record " + next + " belongs");
     }
     position = frame.end();
     next++;
@@ -102,7 +102,8 @@ final class SegmentReader {
   Tail judgeTail() {
     Frame mark = Frame.read(bytes, position, firstIndex);
     if (mark != null && mark.index() != next - 1) {
-      throw damage("the end of the log after record " + mark.index() + ", not " + (next - 1));
+      throw damage(
+          "the end marker names record " + mark.index() + ", but the last record is " + (next - 1));
     }
     if (mark != null && mark.kind() == Frame.Kind.SEALED) {
       throw damage("the log continues in " + FileNames.segment(next) + ", which is missing");
@@ -143,8 +144,8 @@ final class SegmentReader {
         throw damage(
             String.format(
                 Locale.ROOT,
-                "record %d cannot be read, is no interrupted write either, and record %d follows"
-                    + " at byte %d",
+                "record %d cannot be read and does not look like an interrupted write, and record"
+                    + " %d follows at byte %d",
                 next,
                 frame.index(),
                 at));

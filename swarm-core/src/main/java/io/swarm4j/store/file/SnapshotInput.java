@@ -65,7 +65,7 @@ final class SnapshotInput extends InputStream {
     fill(0, SnapshotOutput.BLOCK_HEADER);
     int length = block.getInt(0);
     if (length < 0 || length > SnapshotOutput.BLOCK_BYTES) {
-      throw damage("a block cannot have " + length + " bytes");
+      throw damage("a block has the invalid length of " + length + " bytes");
     }
     int checksum = block.getInt(4);
     fill(SnapshotOutput.BLOCK_HEADER, length);

@@ -120,7 +120,11 @@ public final class Chronicle {
               firstTime)
           .within(at.minus(age), size);
     } catch (RuntimeException fault) {
-      LOG.error("the history up to revision {} is lost: it could not be encoded", revision, fault);
+      LOG.error(
+          "the swarm's change history up to revision {} was dropped because it could not be"
+              + " encoded",
+          revision,
+          fault);
       return new Chronicle(List.of(), List.of(), null, revision, at);
     }
   }

@@ -39,11 +39,12 @@ public record Chunk(long revision, Instant at, byte[] steps) {
     try {
       List<Step> each = CODEC.decode(Steps.class, steps).each();
       if (each.isEmpty()) {
-        throw new CorruptDataException("there are none");
+        throw new CorruptDataException("the history chunk contains no commits");
       }
       return each;
     } catch (RuntimeException garbage) {
-      throw new CorruptDataException("no steps lead to revision " + revision, garbage);
+      throw new CorruptDataException(
+          "the stored history cannot be decoded up to revision " + revision, garbage);
     }
   }
 

@@ -50,7 +50,10 @@ record NodeUndo(
   }
 
   private Node before(@Nullable StoreObject after) {
-    Node node = (Node) Objects.requireNonNull(after, "a node that changed was there after it");
+    Node node =
+        (Node)
+            Objects.requireNonNull(
+                after, "the history has a change of a node that is missing from the later state");
     return node.with()
         .status(status)
         .spec(spec == null ? node.spec() : spec)

@@ -67,7 +67,10 @@ record ServiceUndo(
 
   private Service before(@Nullable StoreObject after) {
     Service service =
-        (Service) Objects.requireNonNull(after, "a service that changed was there after it");
+        (Service)
+            Objects.requireNonNull(
+                after,
+                "the history has a change of a service that is missing from the later state");
     List<SpecRevision> specs = new ArrayList<>(service.history());
     specs.add(new SpecRevision(service.specVersion(), service.spec()));
     specs.addAll(dropped);

@@ -77,7 +77,11 @@ sealed interface TaskUndo {
     public void takeBack(ByteBuffer own, GoingBack objects) {
       TaskId id = id(own);
       Instant at = was.state() == null ? null : Packed.time(own);
-      Task after = (Task) Objects.requireNonNull(objects.get(id), "what came further was there");
+      Task after =
+          (Task)
+              Objects.requireNonNull(
+                  objects.get(id),
+                  "the history has a change of a task that is missing from the later state");
       objects.put(id, was.before(after, at, was.waited() ? id(own) : null));
     }
   }

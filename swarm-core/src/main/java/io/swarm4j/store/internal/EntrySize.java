@@ -101,8 +101,8 @@ public final class EntrySize {
             bytes + " bytes",
             "at most "
                 + MAX_BYTES
-                + " bytes of changed objects, a service's earlier specs and runs included: make"
-                + " them smaller, or split the request")
+                + " bytes of changed objects, including a service's earlier specs and job runs;"
+                + " make the objects smaller, or split the request")
         .orThrow();
   }
 

@@ -97,7 +97,8 @@ public final class Footprint {
         bytes += FIELD + walk(field.get(record), other == null ? null : field.get(other));
       }
     } catch (IllegalAccessException impossible) {
-      throw new IllegalStateException("the field was made accessible", impossible);
+      throw new IllegalStateException(
+          "a record field cannot be read although it was made accessible", impossible);
     }
     return bytes;
   }

@@ -46,7 +46,7 @@ public final class TextChecksum {
   public static String verify(String file) throws IOException {
     if (MARK.startsWith(file.substring(0, Math.min(file.length(), MARK.length())))
         && file.length() < line("").length()) {
-      throw new IOException("it is cut short");
+      throw new IOException("the file is cut short");
     }
     Matcher found = LINE.matcher(file);
     if (!found.find()) {
@@ -55,7 +55,8 @@ public final class TextChecksum {
     String text = file.substring(0, found.start()) + file.substring(found.end());
     if (!found.group().equals(line(text))) {
       throw new IOException(
-          "its checksum does not fit (after an edit on purpose, delete the line with crc32c)");
+          "its checksum does not match its content (if you edited the file on purpose, delete the"
+              + " line with crc32c)");
     }
     return text;
   }

@@ -58,7 +58,10 @@ public final class KeyRing {
   public static KeyRing parse(byte[] bytes) {
     if (bytes.length == 0 || bytes.length % ENTRY_BYTES != 0) {
       throw new CorruptDataException(
-          "a key ring of " + bytes.length + " bytes is none; expected multiples of " + ENTRY_BYTES);
+          "the key ring has "
+              + bytes.length
+              + " bytes, but its length must be a positive multiple of "
+              + ENTRY_BYTES);
     }
     SortedMap<Integer, byte[]> keys = new TreeMap<>();
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -137,7 +140,7 @@ public final class KeyRing {
               + number
               + " is not on the key ring, which has "
               + keys.keySet()
-              + "; take the key file of a manager of the same swarm");
+              + "; use the key file of a manager of the same swarm");
     }
     return key;
   }

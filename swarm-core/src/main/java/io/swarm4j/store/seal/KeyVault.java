@@ -114,7 +114,7 @@ public final class KeyVault {
     if (!isWhole(in.array()) || in.getLong(0) != MAGIC) {
       throw new CorruptDataException(
           file
-              + " is damaged, and without it nothing of this manager's log can be read; restore"
+              + " is damaged, and this manager's log cannot be decrypted without it; restore"
               + " the file, or move the directory aside and let the manager join again");
     }
     boolean locked = in.get(Long.BYTES) == 1;
@@ -145,7 +145,7 @@ public final class KeyVault {
       }
       throw new CorruptDataException(
           name.resolveSibling(KEY_OF_KEYS)
-              + " is damaged, or not the key of "
+              + " is damaged, or is not the key for "
               + name
               + "; restore both files, or move the directory aside and let the manager join again",
           refused);
@@ -235,7 +235,7 @@ public final class KeyVault {
       }
     } catch (IOException failed) {
       throw new UnavailableException(
-          "the data keys cannot be kept in "
+          "the data keys cannot be saved in "
               + directory
               + ": "
               + FileErrors.reason(failed, directory),
@@ -257,7 +257,7 @@ public final class KeyVault {
       out.putInt(checksum(out.array()));
       return out.array();
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("AES-GCM refused to encrypt", impossible);
+      throw new IllegalStateException("AES-GCM encryption failed", impossible);
     }
   }
 
@@ -273,7 +273,7 @@ public final class KeyVault {
     } catch (IOException failed) {
       throw new UnavailableException(
           file
-              + " cannot be read, and without it nothing of this manager's log can: "
+              + " cannot be read, and this manager's log cannot be decrypted without it: "
               + FileErrors.reason(failed, file),
           failed);
     }

@@ -124,7 +124,7 @@ public final class Seal {
       Cipher cipher = cipher(Cipher.ENCRYPT_MODE, present.key, nonce, context);
       cipher.doFinal(ByteBuffer.wrap(clear), out);
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("AES-GCM refused to encrypt", impossible);
+      throw new IllegalStateException("AES-GCM encryption failed", impossible);
     }
     return out.array();
   }
@@ -138,7 +138,8 @@ public final class Seal {
   public byte[] open(ByteBuffer sealed, byte[] context) {
     if (sealed.remaining() < OVERHEAD || sealed.get(sealed.position()) != VERSION) {
       throw new CorruptDataException(
-          "encrypted data does not begin as such; it was not written by this version");
+          "the encrypted data has no valid header; it is damaged, or was not written by this"
+              + " version");
     }
     ByteBuffer in = sealed.duplicate();
     in.get();
@@ -153,7 +154,9 @@ public final class Seal {
       return clear.array();
     } catch (GeneralSecurityException changed) {
       throw new CorruptDataException(
-          "encrypted data does not fit data key " + dataKey + ": it was changed or damaged",
+          "the data cannot be decrypted with data key "
+              + dataKey
+              + "; it was changed or damaged, or encrypted with another key",
           changed);
     }
   }
@@ -197,7 +200,7 @@ public final class Seal {
       mac.update(PURPOSE);
       return new SecretKeySpec(mac.doFinal(salt), "AES");
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("every JDK has HMAC-SHA-256", impossible);
+      throw new IllegalStateException("HMAC-SHA-256 is not available in this JDK", impossible);
     }
   }
 

@@ -125,7 +125,7 @@ public final class SealedState {
       long magic = in.readLong();
       Magic.requireKnownVersion("the state", magic, MAGIC);
       if (magic != MAGIC) {
-        throw new CorruptDataException("it does not begin as a snapshot");
+        throw new CorruptDataException("it does not start with a snapshot header");
       }
       at = Long.BYTES;
       boolean last = false;
@@ -164,7 +164,8 @@ public final class SealedState {
     } catch (SwarmException known) {
       throw known;
     } catch (RuntimeException incomplete) {
-      throw new CorruptDataException("damaged: some of its objects are incomplete", incomplete);
+      throw new CorruptDataException(
+          "the stored state is damaged: some of its objects are incomplete", incomplete);
     }
   }
 
@@ -172,13 +173,16 @@ public final class SealedState {
     if (bytes > block.remaining()) {
       throw new CorruptDataException(
           String.format(
-              Locale.ROOT, "%d bytes cannot follow where %d are left", bytes, block.remaining()));
+              Locale.ROOT,
+              "an item needs %d bytes, but only %d are left in the block",
+              bytes,
+              block.remaining()));
     }
   }
 
   private ByteBuffer readBlock(DataInputStream in, int length, byte[] context) throws IOException {
     if (length < Seal.OVERHEAD || length > MAX_BLOCK) {
-      throw new CorruptDataException("a block of " + length + " bytes is none");
+      throw new CorruptDataException("the block has the invalid length of " + length + " bytes");
     }
     byte[] sealed = in.readNBytes(length);
     if (sealed.length < length) {
@@ -189,7 +193,11 @@ public final class SealedState {
 
   private static CorruptDataException damaged(long at, CorruptDataException cause) {
     return new CorruptDataException(
-        String.format(Locale.ROOT, "damaged in the block at byte %d: %s", at, cause.getMessage()),
+        String.format(
+            Locale.ROOT,
+            "the stored state is damaged in the block at byte %d: %s",
+            at,
+            cause.getMessage()),
         cause);
   }
 }

@@ -299,7 +299,7 @@ class DamageTest {
     disk.rename(FileNames.segment(9), FIRST);
     assertThatThrownBy(() -> open(disk, OPTIONS))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("about index 9: it was renamed");
+        .hasMessageContaining("index 9, which does not match the file name; the file was renamed");
   }
 
   @Test

@@ -98,7 +98,10 @@ final class JvmAppender extends LogAppenderBase {
     try {
       run();
     } catch (InterruptedException | IOException | RuntimeException fault) {
-      LOG.warn("{} failed; it starts again", this, fault);
+      LOG.warn(
+          "the log appender {} failed; it is restarted if this manager is still the leader",
+          this,
+          fault);
       if (isRunning()) {
         getLeaderState().restart(this);
       }
@@ -182,7 +185,7 @@ final class JvmAppender extends LogAppenderBase {
       return; // The request has timed out in the meantime.
     }
     if (reply == null && reachable) {
-      LOG.info("{}: unreachable: {}", this, String.valueOf(failure));
+      LOG.info("{}: the follower is unreachable: {}", this, String.valueOf(failure));
     }
     reachable = reply != null;
     try {
@@ -190,7 +193,8 @@ final class JvmAppender extends LogAppenderBase {
         replied(request, reply);
       }
     } catch (RuntimeException fault) {
-      LOG.warn("{}: reply {} was not understood", this, reply.getResult(), fault);
+      LOG.warn(
+          "{}: the follower's reply {} could not be processed", this, reply.getResult(), fault);
     } finally {
       outstanding.set(null);
     }
@@ -227,7 +231,7 @@ final class JvmAppender extends LogAppenderBase {
   }
 
   private boolean install(SnapshotInfo snapshot) {
-    LOG.info("{}: sends snapshot {}", this, snapshot.getTermIndex());
+    LOG.info("{}: the leader is sending snapshot {}", this, snapshot.getTermIndex());
     try {
       for (InstallSnapshotRequestProto chunk :
           newInstallSnapshotRequests(

@@ -69,7 +69,8 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
       return result.get();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while another manager was asked");
+      throw new InterruptedIOException(
+          "the thread was interrupted during a call to another manager");
     } catch (ExecutionException failed) {
       throw new IOException(failed.getCause());
     }

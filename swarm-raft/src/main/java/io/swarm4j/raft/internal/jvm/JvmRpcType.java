@@ -42,7 +42,8 @@ public final class JvmRpcType implements RpcType {
         if (division.getRaftServer().getServerRpc() instanceof JvmRpc rpc) {
           return new JvmAppender(division, leader, follower, rpc);
         }
-        throw new IllegalStateException("not a server of this factory: " + division);
+        throw new IllegalStateException(
+            "the server does not use the in-process transport: " + division);
       }
 
       @Override

@@ -21,7 +21,7 @@ public final class BindCheck {
       probe.bind(address);
     } catch (IOException taken) {
       throw new UnavailableException(
-          "managers cannot be served at "
+          "the manager cannot listen for other managers at "
               + address
               + ": "
               + taken.getMessage()

@@ -45,7 +45,8 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
     if (ratis instanceof RaftClientAsynchronousProtocol requests) {
       return new Division(ratis, requests);
     }
-    throw new IllegalStateException(ratis.getClass() + " takes no requests");
+    throw new IllegalStateException(
+        ratis.getClass() + " does not implement RaftClientAsynchronousProtocol");
   }
 
   public boolean isLeader() {

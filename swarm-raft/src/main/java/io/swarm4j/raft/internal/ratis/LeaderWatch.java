@@ -133,7 +133,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
         next = present.schedule(pause, () -> check(pause.multipliedBy(2)));
       }
     } catch (IllegalStateException closed) {
-      LOG.debug("this member ends itself", closed);
+      LOG.debug("the leader check was skipped because this manager is shutting down", closed);
     }
   }
 
@@ -154,10 +154,11 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
       return; // Another follower has already started an election.
     }
     try {
-      LOG.info("the leading manager {} is gone; this one stands for election", leader.id());
+      LOG.info("the leader {} has stopped; this manager starts an election", leader.id());
       self.stand(leader.id());
     } catch (IOException | RuntimeException refused) {
-      LOG.debug("the election begins later", refused);
+      LOG.debug(
+          "an early election could not be started; it starts after the election timeout", refused);
     }
   }
 

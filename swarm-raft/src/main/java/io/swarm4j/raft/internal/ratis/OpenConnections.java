@@ -80,11 +80,11 @@ public final class OpenConnections implements AutoCloseable {
    * nor refused. May be called on any thread.
    */
   public void moved(String member) {
-    loop.execute(() -> drop(member, new IOException("it has another address")));
+    loop.execute(() -> drop(member, new IOException("the member's address has changed")));
   }
 
   private void drop(String member, Throwable failure) {
-    LOG.debug("member {} is not in reach: {}", member, failure.toString());
+    LOG.debug("the connection to member {} is reset: {}", member, failure.toString());
     wires.drop(member, failure);
   }
 

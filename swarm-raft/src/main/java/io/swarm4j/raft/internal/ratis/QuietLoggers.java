@@ -47,7 +47,7 @@ final class QuietLoggers {
         }
       }
     } catch (ReflectiveOperationException | LinkageError other) {
-      logger.debug("its level cannot be set", other);
+      logger.debug("the log level of Ratis could not be set", other);
     }
   }
 
