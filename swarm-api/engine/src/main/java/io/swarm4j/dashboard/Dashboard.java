@@ -212,7 +212,10 @@ public final class Dashboard implements AutoCloseable {
     } else if (part.equals(List.of("output"))) {
       return output
           ? LogEvents.of(swarm, task)
-          : page(403, "the output of tasks is shown only where the swarm can be changed, too");
+          : page(
+              403,
+              "this read-only dashboard does not show task output, because the output may contain"
+                  + " secrets; open the dashboard of the Engine API instead");
     }
     return page(404, "page not found");
   }

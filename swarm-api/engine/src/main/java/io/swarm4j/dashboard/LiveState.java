@@ -83,7 +83,8 @@ final class LiveState implements ChangeFeed.Listener {
       try {
         open.close();
       } catch (Exception failed) {
-        throw new IllegalStateException("a watch could not be ended", failed);
+        throw new IllegalStateException(
+            "the dashboard could not close its watch on the swarm", failed);
       }
     }
   }

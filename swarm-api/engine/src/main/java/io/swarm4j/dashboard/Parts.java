@@ -42,7 +42,8 @@ final class Parts {
   static Response of(String name) {
     try (InputStream in = Parts.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("the library lacks its part " + name);
+        throw new IllegalStateException(
+            "the dashboard resource " + name + " is missing from the class path");
       }
       return Response.of(200, type(name), in.readAllBytes())
           .withHeader("Cache-Control", "no-cache")
@@ -52,7 +53,7 @@ final class Parts {
               "Content-Security-Policy",
               "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'");
     } catch (IOException broken) {
-      throw new IllegalStateException("the library's part " + name + " cannot be read", broken);
+      throw new IllegalStateException("the dashboard resource " + name + " cannot be read", broken);
     }
   }
 

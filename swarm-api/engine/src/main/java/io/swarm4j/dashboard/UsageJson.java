@@ -31,7 +31,8 @@ final class UsageJson {
             (report, failure) ->
                 failure == null
                     ? Dashboard.data(json(report))
-                    : Dashboard.page(503, "usage cannot be told now"));
+                    : Dashboard.page(
+                        503, "the resource usage is not available at the moment; try again later"));
   }
 
   private static CompletionStage<UsageReport> ask(Swarm swarm, StoreObject object) {

@@ -260,7 +260,8 @@ public final class EngineApi implements AutoCloseable {
               scope.isEmpty(),
               "swarm",
               "scope " + scope,
-              "the whole swarm; tokens and certificates lead callers to their scopes")
+              "the whole swarm rather than a single scope; use tokens or client certificates to"
+                  + " confine callers to their scopes")
           .orThrow();
       this.seat = seat;
     }

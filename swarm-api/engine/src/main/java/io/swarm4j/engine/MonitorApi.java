@@ -101,7 +101,7 @@ public final class MonitorApi implements AutoCloseable {
             local || (tls != null && tls.clientAuthority() != null),
             "address",
             address,
-            "a loopback address; any other one needs TLS with certificates of clients")
+            "a loopback address; any other address requires TLS with client certificates")
         .orThrow();
     return new Listen.Tcp(address, tls == null ? null : tls.context());
   }
@@ -113,7 +113,9 @@ public final class MonitorApi implements AutoCloseable {
       }
       if (request.certificate() != null && ApiAuthority.isIssuerOf(request.certificate())) {
         throw new ApiException(
-            403, "certificates that the swarm issues hold for its Engine API only");
+            403,
+            "client certificates that the swarm has issued are valid only for its Engine API, not"
+                + " for the monitoring port");
       }
       Response answer = routes.answer(request);
       if (answer != null) {

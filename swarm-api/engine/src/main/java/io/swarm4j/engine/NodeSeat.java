@@ -104,7 +104,9 @@ public interface NodeSeat {
    */
   default String backup(Path file) {
     throw new ApiException(
-        501, "an embedded swarm keeps its state in the data directory of its program: copy that");
+        501,
+        "an embedded swarm cannot write a backup; copy the data directory of the application that"
+            + " embeds the swarm instead");
   }
 
   /**
@@ -223,7 +225,9 @@ public interface NodeSeat {
    */
   default void leave(boolean force) {
     throw new ApiException(
-        501, "a node of an embedded swarm cannot leave by itself; remove it from its program");
+        501,
+        "a node of an embedded swarm cannot leave through the Engine API; remove the node in the"
+            + " application that embeds the swarm");
   }
 
   /**

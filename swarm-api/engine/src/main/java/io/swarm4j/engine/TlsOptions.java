@@ -83,8 +83,8 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
     } catch (CertificateException outdated) {
       LoggerFactory.getLogger(TlsOptions.class)
           .warn(
-              "clients will refuse the certificate in {}, which has expired or is not valid yet"
-                  + " (valid from {} until {}); renew it, or set the clock",
+              "clients will reject the certificate in {}, which has expired or is not valid yet"
+                  + " (valid from {} until {}); renew the certificate, or correct the system clock",
               file,
               certificate.getNotBefore().toInstant(),
               certificate.getNotAfter().toInstant());

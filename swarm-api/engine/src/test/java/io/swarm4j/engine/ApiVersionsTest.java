@@ -89,7 +89,7 @@ class ApiVersionsTest {
   @Test
   void olderClientNeitherSetsNorLosesSwapSettings() {
     assertThat(create("/v1.51", "old", 0, SWAP).json().get("Warnings").toString())
-        .contains("TaskTemplate.Resources.SwapBytes is no field");
+        .contains("TaskTemplate.Resources.SwapBytes is not a known field");
     assertThat(resources("old").swapBytes()).isNull();
     create("/v1.52", "new", 0, SWAP);
 

@@ -109,7 +109,7 @@ class CallersTest {
             fixture.requests.send("GET", "/services", "", "Authorization", "Basic YTpi").status())
         .isEqualTo(401);
     assertThat(fixture.get(fixture.token("eve", "gone", ScopeRole.READ), "/services").message())
-        .isEqualTo("scope gone of eve does not exist");
+        .isEqualTo("the scope gone of caller eve does not exist");
   }
 
   @Test
@@ -119,7 +119,7 @@ class CallersTest {
             fixture.token("ci", "acme", ScopeRole.READ), "DELETE", "/v1.47/services/web", "");
 
     assertThat(answer.message())
-        .isEqualTo("DELETE /services/web needs the role deploy, and yours is read");
+        .isEqualTo("DELETE /services/web needs the role deploy, but your role is read");
   }
 
   @Test

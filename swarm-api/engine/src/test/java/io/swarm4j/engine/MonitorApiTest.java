@@ -111,7 +111,7 @@ class MonitorApiTest {
                 MonitorApi.start(
                     NodeSeat.of(node), new InetSocketAddress("0.0.0.0", 0), null, null))
         .isInstanceOf(InvalidSpecException.class)
-        .hasMessageContaining("any other one needs TLS with certificates of clients");
+        .hasMessageContaining("any other address requires TLS with client certificates");
   }
 
   @Test

@@ -309,9 +309,12 @@ class OneSocketTest {
     DockerCli cli = cli(DockerCli.installed().get(0)).at(broken.hosts().get(0));
     assertThat(cli.run("node", "ls", "--format", "{{.Hostname}}").lines()).contains("m1", "w1");
     assertThat(cli.run("info").out()).contains("Swarm: active");
-    assertThat(cli.run("info").err() + cli.run("info").out()).contains("no engine answers at");
+    assertThat(cli.run("info").err() + cli.run("info").out())
+        .containsPattern("the container engine at .+ is unreachable");
     Said containers = cli.run("ps");
     assertThat(containers.exit()).isNotZero();
-    assertThat(containers.err()).contains("no engine answers at").contains("none.sock");
+    assertThat(containers.err())
+        .containsPattern("the container engine at .+ is unreachable")
+        .contains("none.sock");
   }
 }

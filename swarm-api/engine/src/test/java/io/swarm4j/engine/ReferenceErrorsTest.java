@@ -269,12 +269,11 @@ class ReferenceErrorsTest {
     refused(
         fixture.post("/containers/create?name=x", "{\"Image\":\"app\"}"),
         501,
-        "this node has no Docker Engine; run it as a service of the swarm: docker service create");
+        "this node has no Docker Engine; run the container as a service with docker service create");
     refused(
         fixture.post("/images/create?fromImage=app", ""),
         501,
-        "this node has no Docker Engine; nodes get the images of services by themselves: docker"
-            + " service create");
+        "this node has no Docker Engine; nodes obtain the images of services automatically, so use docker service create");
     assertThat(fixture.get("/plugins/nosuch/json").status()).isEqualTo(404);
     for (String path : new String[] {"/volumes/create", "/build", "/networks/ov1/connect"}) {
       assertThat(fixture.post(path, "{}").message()).contains("no Docker Engine; ", "service");

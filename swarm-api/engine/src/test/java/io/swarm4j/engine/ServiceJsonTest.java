@@ -231,8 +231,10 @@ class ServiceJsonTest {
     assertThat(answer.json().get("Warnings"))
         .map(JsonNode::asText)
         .satisfiesExactly(
-            shape -> assertThat(shape).startsWith("TaskTemplate.ContainerSpec.Shape is no field"),
-            colour -> assertThat(colour).startsWith("Colour is no field"));
+            shape ->
+                assertThat(shape)
+                    .startsWith("TaskTemplate.ContainerSpec.Shape is not a known field"),
+            colour -> assertThat(colour).startsWith("Colour is not a known field"));
   }
 
   @Test

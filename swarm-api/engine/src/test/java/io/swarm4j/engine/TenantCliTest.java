@@ -126,7 +126,8 @@ class TenantCliTest {
     assertThat(bob.feed("hello", "exec -i " + ofBob.get(0) + " cat").ok()).isEqualTo("hello");
     assertThat(ann.run("exec " + ofBob.get(0) + " cat").err()).contains("No such container");
     assertThat(ann.run("swarm join-token manager").err()).contains("not supported for tenants");
-    assertThat(ann.run("volume create more").err()).contains("closed to tenants");
+    assertThat(ann.run("volume create more").err())
+        .contains("tenants cannot use the Docker Engines");
 
     assertThat(ann.run("service scale shop_web=3").ok()).contains("3 out of 3", "converged");
     assertThat(ann.run("service create --name all --mode global --update-monitor 10ms app").ok())

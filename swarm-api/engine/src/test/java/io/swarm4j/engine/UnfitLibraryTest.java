@@ -28,7 +28,7 @@ class UnfitLibraryTest {
   @CsvSource({
     "io.netty.channel.WriteBufferWaterMark, does not run with Netty 4., io.netty:netty-bom",
     "io.netty., does not run without Netty, io.netty:netty-bom",
-    "com.fasterxml.jackson., lacks a class of a library, io.swarm4j:swarm-engine"
+    "com.fasterxml.jackson., cannot load a class of one of its dependencies, io.swarm4j:swarm-engine"
   })
   void theStartNamesTheLibraryAndTheRemedy(String missing, String fault, String remedy)
       throws Exception {

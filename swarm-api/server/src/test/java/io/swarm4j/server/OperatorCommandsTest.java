@@ -108,12 +108,12 @@ class OperatorCommandsTest {
       services.apply(web.withEnv("VERSION", "2"));
       assertThat(run("explain", "--engine", socket, "web")).contains("swarm4j promote web");
       assertThat(run("abort", "--engine", socket, "web"))
-          .isEqualTo("0 the release of web is aborted");
+          .isEqualTo("0 the release of web has been aborted");
       assertThat(services.get("web").spec()).isEqualTo(web);
 
       services.apply(web.withEnv("VERSION", "3"));
       assertThat(run("promote", "--engine", socket, "web"))
-          .isEqualTo("0 the release of web is promoted");
+          .isEqualTo("0 the release of web has been promoted");
       assertThat(services.get("web").hold()).isNull();
     }
   }
@@ -138,7 +138,7 @@ class OperatorCommandsTest {
           .isTrue();
 
       assertThat(run("doctor", "--engine", socket))
-          .startsWith("1 service web waits: ")
+          .startsWith("1 service web is waiting: ")
           .contains("front");
     }
   }
@@ -224,7 +224,7 @@ class OperatorCommandsTest {
 
     assertThat(run(with(node, "--monitor=0.0.0.0:0")))
         .startsWith("1 ")
-        .contains("any other one needs TLS with certificates of clients");
+        .contains("any other address requires TLS with client certificates");
     assertThat(run(with(node, "--monitor-cert=/nowhere/cert.pem")))
         .startsWith("1 ")
         .contains(
@@ -243,11 +243,11 @@ class OperatorCommandsTest {
 
     assertThat(run(with(node, "--engine=/nowhere/engine.sock")))
         .isEqualTo(
-            "1 cannot listen on /nowhere/engine.sock: /nowhere is no folder; create it, or choose"
+            "1 cannot listen on /nowhere/engine.sock: /nowhere is not a directory; create it, or choose"
                 + " another path");
     assertThat(run(with(node, "--engine=" + file))).contains("the path is a file, not a socket");
     assertThat(run(with(node, "--engine=/tmp/" + "s".repeat(110))))
-        .contains("the path has 115 bytes; choose one of at most 107 bytes");
+        .contains("the path is 115 bytes long; choose a path of at most 107 bytes");
     assertThat(data).doesNotExist();
     assertThat(file).hasContent("kept");
   }

@@ -50,13 +50,13 @@ class ScopeCommandsTest {
   @Test
   void aScopeIsCreatedChangedListedAndRemoved() {
     assertThat(run("scope create acme --quota cpu=0.5,memory=1.5g --quota tasks=20"))
-        .isEqualTo("0 scope acme was created; its quota: cpu=0.5,memory=1536m,tasks=20");
+        .isEqualTo("0 scope acme was created with the quota cpu=0.5,memory=1536m,tasks=20");
     assertThat(run("scope update acme --quota tasks=unlimited,cpu=2")).startsWith("0 ");
 
     assertThat(swarm.scopes().get("acme").quota())
         .isEqualTo(ScopeQuota.NONE.withCpus(2).withMemory(1536L << 20));
     assertThat(run("scope ls")).containsPattern("\nacme +\\w{25} +active +0 +cpu=2,memory=1536m$");
-    assertThat(run("scope rm acme")).startsWith("0 scope acme is closed");
+    assertThat(run("scope rm acme")).startsWith("0 scope acme is being removed");
     assertThat(swarm.scopes().list()).allMatch(scope -> scope.isRemoved());
   }
 

@@ -176,7 +176,10 @@ public final class PeerClient implements AutoCloseable {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
       answer.completeExceptionally(
-          new UnavailableException("the engine at " + peer.address() + " hung up"));
+          new UnavailableException(
+              "the container engine at "
+                  + peer.address()
+                  + " closed the connection before its response was complete"));
     }
 
     @Override
@@ -206,7 +209,10 @@ public final class PeerClient implements AutoCloseable {
           && !response.status().equals(HttpResponseStatus.OK)) {
         done.completeExceptionally(
             new UnavailableException(
-                "the engine at " + peer.address() + " answered " + response.status()));
+                "the container engine at "
+                    + peer.address()
+                    + " responded with status "
+                    + response.status()));
         context.close();
       }
       if (part instanceof HttpContent content && !done.isDone()) {
@@ -221,7 +227,10 @@ public final class PeerClient implements AutoCloseable {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
       done.completeExceptionally(
-          new UnavailableException("the engine at " + peer.address() + " hung up"));
+          new UnavailableException(
+              "the container engine at "
+                  + peer.address()
+                  + " closed the connection before its response was complete"));
       context.fireChannelInactive();
     }
 

@@ -90,6 +90,10 @@ final class Relay {
   }
 
   static String unreachable(Peer peer, Throwable cause) {
-    return "no engine answers at " + peer.address() + " (" + cause.getMessage() + "): start it";
+    return "the container engine at "
+        + peer.address()
+        + " is unreachable ("
+        + cause.getMessage()
+        + "); check that the engine is running";
   }
 }

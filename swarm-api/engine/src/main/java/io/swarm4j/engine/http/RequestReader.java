@@ -177,7 +177,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
     int size = sofar.readableBytes() + more;
     if (size > SMALL && !hold(size)) {
-      refuse(context, 503, "too many large requests at a time; try again");
+      refuse(context, 503, "the server is handling too many large requests; try again later");
       return;
     }
     if (more > 0) {

@@ -40,10 +40,14 @@ public final class SocketFile {
     if (length > MAX_PATH_LENGTH) {
       throw refused(
           path,
-          "the path has " + length + " bytes; choose one of at most " + MAX_PATH_LENGTH + " bytes");
+          "the path is "
+              + length
+              + " bytes long; choose a path of at most "
+              + MAX_PATH_LENGTH
+              + " bytes");
     }
     if (folder == null || !Files.isDirectory(folder)) {
-      throw refused(path, folder + " is no folder; create it, or choose another path");
+      throw refused(path, folder + " is not a directory; create it, or choose another path");
     }
     if (!Files.isWritable(folder)) {
       throw refused(path, "this user may not write to " + folder + "; choose another path");
@@ -82,7 +86,8 @@ public final class SocketFile {
       return true;
     } catch (IOException unclear) {
       throw new UnavailableException(
-          "cannot tell whether a program listens on " + path + "; choose another path", unclear);
+          "cannot determine whether another process listens on " + path + "; choose another path",
+          unclear);
     }
     throw new UnavailableException(
         "another process already listens on " + path + "; stop it, or choose another path");

@@ -75,7 +75,14 @@ public record Call(
       return Long.parseUnsignedLong(text);
     } catch (NumberFormatException malformed) {
       throw new ApiException(
-          400, "invalid " + kind + " version '" + text + "': give the number in Version.Index");
+          400,
+          "invalid "
+              + kind
+              + " version '"
+              + text
+              + "': set the query parameter version to the Version.Index that inspecting the "
+              + kind
+              + " returns");
     }
   }
 

@@ -71,7 +71,7 @@ final class DockerErrorMessages {
           text("ServiceSpec\\.rollback", fault -> "Jobs may not have a rollback config"),
           text(
               "ServiceSpec\\.task",
-              fault -> "TaskTemplate is missing; give at least ContainerSpec.Image in it"),
+              fault -> "TaskTemplate is missing; set at least TaskTemplate.ContainerSpec.Image"),
           text(
               "ServiceSpec\\.task\\.networks\\[\\d+]",
               fault ->
@@ -138,7 +138,8 @@ final class DockerErrorMessages {
         return text.text().apply(fault);
       }
     }
-    throw new IllegalStateException("the last entry fits all paths");
+    throw new IllegalStateException(
+        "no message matches the fault, although the last pattern must match every path");
   }
 
   /**

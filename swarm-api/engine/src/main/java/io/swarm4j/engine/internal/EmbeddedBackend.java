@@ -65,14 +65,21 @@ public record EmbeddedBackend(Swarm swarm, String hostname) implements NodeSeat 
     if (settings.autoLock()) {
       throw new ApiException(
           400,
-          "EncryptionConfig.AutoLockManagers: the managers of an embedded swarm start and end with"
-              + " their program, and are not locked");
+          "EncryptionConfig.AutoLockManagers: an embedded swarm does not support autolock, because"
+              + " its managers start and stop with the application; leave autolock disabled");
     } else if (!secrets.tokens().isEmpty()) {
-      throw new ApiException(501, "the nodes of an embedded swarm need no tokens");
+      throw new ApiException(
+          501,
+          "an embedded swarm has no join tokens to rotate, because its nodes do not need them");
     } else if (secrets.unlockKey()) {
-      throw new ApiException(501, "the managers of an embedded swarm are not locked");
+      throw new ApiException(
+          501,
+          "an embedded swarm has no unlock key to rotate, because its managers are never locked");
     } else if (secrets.root() != null) {
-      throw new ApiException(501, "the nodes of an embedded swarm need no certificates");
+      throw new ApiException(
+          501,
+          "an embedded swarm has no root certificate to rotate, because its nodes do not need"
+              + " certificates");
     }
     swarm.update(version, settings);
   }

@@ -44,7 +44,7 @@ public final class Errors {
     } else if (cause instanceof UnavailableException) {
       return of(503, text(cause));
     }
-    LOG.warn("a request failed", cause);
+    LOG.warn("an Engine API request failed unexpectedly", cause);
     return of(500, cause instanceof SwarmException ? text(cause) : cause.toString());
   }
 

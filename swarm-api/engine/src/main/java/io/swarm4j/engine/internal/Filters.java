@@ -93,7 +93,11 @@ public final class Filters {
     @Override
     public char charAt(int index) {
       if (reads-- < 0) {
-        throw new ApiException(400, "the filter '" + expression + "' takes too long; simplify it");
+        throw new ApiException(
+            400,
+            "the filter '"
+                + expression
+                + "' takes too long to evaluate; simplify the regular expression");
       }
       return text.charAt(index);
     }
@@ -137,7 +141,12 @@ public final class Filters {
       if (!known.contains(value)) {
         throw new ApiException(
             400,
-            "invalid filter '" + key + "=" + value + "': it is one of " + new TreeSet<>(known));
+            "invalid filter '"
+                + key
+                + "="
+                + value
+                + "': the value must be one of "
+                + new TreeSet<>(known));
       }
     }
   }

@@ -85,7 +85,9 @@ final class JsonArrayStream<T> {
         sink.write(large);
       }
     } catch (RuntimeException fault) {
-      LOG.error("a list could not be written", fault);
+      LOG.error(
+          "a list response of the Engine API could not be written; the connection is closed",
+          fault);
       sink.abort();
       return;
     }

@@ -139,7 +139,9 @@ public record NodeBackend(SwarmNode node) implements NodeSeat {
     if (standing() != Standing.INACTIVE) {
       NodeSeat.super.join(token, managers, options);
     }
-    Check.of("JoinRequest").that(!managers.isEmpty(), "RemoteAddrs", managers, "one").orThrow();
+    Check.of("JoinRequest")
+        .that(!managers.isEmpty(), "RemoteAddrs", managers, "the address of at least one manager")
+        .orThrow();
     node.join(token, managers, null, options);
   }
 

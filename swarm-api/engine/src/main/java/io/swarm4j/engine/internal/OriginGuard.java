@@ -42,11 +42,15 @@ public final class OriginGuard {
             || wanted.contains("%2f");
     if (!known) {
       throw new ApiException(
-          403, "host " + host + " is not served here; allow it by name if it should be");
+          403,
+          "the host name "
+              + host
+              + " is not allowed for this endpoint; connect by IP address or as localhost, or allow"
+              + " the name (EngineApi.Builder.hostName, or --api-names for the port of --api)");
     }
     String origin = request.header("Origin");
     if (origin != null && !isSame(origin, wanted)) {
-      throw new ApiException(403, "requests from pages of " + origin + " are refused");
+      throw new ApiException(403, "cross-origin requests from " + origin + " are not allowed");
     }
   }
 

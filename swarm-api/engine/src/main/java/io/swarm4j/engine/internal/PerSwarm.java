@@ -66,7 +66,7 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
       try {
         known.close();
       } catch (Exception failed) {
-        throw new SwarmException("a watch on the swarm could not be ended", failed);
+        throw new SwarmException("a watch on the swarm could not be closed", failed);
       }
     }
   }

@@ -26,7 +26,7 @@ public enum Permission {
         403,
         this == OPERATOR
             ? asked + " is not supported for tenants; ask the operator of the swarm"
-            : asked + " needs the role " + text() + ", and yours is " + granted.text());
+            : asked + " needs the role " + text() + ", but your role is " + granted.text());
   }
 
   private String text() {

@@ -127,7 +127,8 @@ public final class Routes {
       throw refusal;
     }
     throw pathKnown
-        ? new ApiException(405, request.method() + " is not possible on " + request.path())
+        ? new ApiException(
+            405, "the method " + request.method() + " is not allowed for " + request.path())
         : new ApiException(404, "page not found");
   }
 }

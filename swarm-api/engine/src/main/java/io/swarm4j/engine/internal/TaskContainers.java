@@ -93,8 +93,8 @@ public record TaskContainers(
           503,
           "container "
               + reference
-              + " cannot be reached while no manager leads the swarm; try again, or ask the node"
-              + " that runs it");
+              + " cannot be reached while no manager leads the swarm; try again later, or send the"
+              + " request to the node that runs the container");
     }
     return task;
   }
@@ -118,7 +118,7 @@ public record TaskContainers(
         return candidates.get(0); // The candidates are sorted by id, so an exact match is first.
       } else if (candidates.size() > 1) {
         throw new ApiException(
-            400, "multiple IDs found with provided prefix: " + reference + "; name more of the ID");
+            400, "multiple IDs found with provided prefix: " + reference + "; use a longer prefix");
       }
     }
     return null;

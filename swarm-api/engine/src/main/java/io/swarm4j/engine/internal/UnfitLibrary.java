@@ -18,11 +18,12 @@ public final class UnfitLibrary {
                 + netty()
                 + " ("
                 + missing
-                + "); have io.netty:netty-codec-http and netty-handler in a recent version, best by"
-                + " the import of io.netty:netty-bom"
-            : "lacks a class of a library ("
+                + "); use a recent version of io.netty:netty-codec-http and netty-handler,"
+                + " preferably by importing io.netty:netty-bom"
+            : "cannot load a class of one of its dependencies ("
                 + missing
-                + "); have all that io.swarm4j:swarm-engine depends on, in its versions or later";
+                + "); put all dependencies of io.swarm4j:swarm-engine on the class path, in the"
+                + " versions that it declares or later";
     return new SwarmException("the Engine API " + fault, missing);
   }
 
@@ -31,7 +32,7 @@ public final class UnfitLibrary {
       Version netty = Version.identify().get("netty-common");
       return "with Netty "
           + (netty == null ? "of unknown version" : netty.artifactVersion())
-          + ", which the application brings";
+          + ", which is on the application's class path";
     } catch (LinkageError none) {
       return "without Netty";
     }

@@ -92,7 +92,7 @@ public final class ClusterJson {
     fields.object(
         "TaskDefaults",
         defaults -> {
-          defaults.refuse("LogDriver", "say it for each service");
+          defaults.refuse("LogDriver", "set the log driver on each service instead");
           return spec;
         });
     fields.object(
@@ -102,7 +102,9 @@ public final class ClusterJson {
             "CAConfig",
             authority -> {
               authority.refuse(
-                  "ExternalCAs", "the swarm's own authority signs; give it your own root instead");
+                  "ExternalCAs",
+                  "the swarm signs node certificates with its own certificate authority; to use"
+                      + " your own root, set SigningCACert and SigningCAKey instead");
               Duration expiry = authority.nanos("NodeCertExpiry");
               if (expiry != null && !expiry.isZero()) {
                 spec.certificateExpiry(expiry);

@@ -70,7 +70,8 @@ public final class EntryJson {
     try {
       return NetworkInterface.getByName(host) != null;
     } catch (SocketException unknown) {
-      throw new UnavailableException("the interfaces of this machine cannot be read", unknown);
+      throw new UnavailableException(
+          "the network interfaces of this machine cannot be listed", unknown);
     }
   }
 
@@ -87,7 +88,7 @@ public final class EntryJson {
       throw Json.refuse(
           "Spec.CAConfig.SigningCACert",
           "set",
-          "empty; the root certificate can be changed once the swarm is there");
+          "no certificate; change the root certificate after the swarm has been initialized");
     }
     boolean autoLock = fields.flag("AutoLockManagers") || wanted.spec().autoLock();
     List<String> pools = fields.texts("DefaultAddrPool");

@@ -182,7 +182,7 @@ public final class Fields {
       return null;
     }
     if (value != value.intValue()) {
-      throw Json.refuse(at(name), Long.toString(value), "a number of 32 bits");
+      throw Json.refuse(at(name), Long.toString(value), "a 32-bit integer");
     }
     return value.intValue();
   }
@@ -193,7 +193,7 @@ public final class Fields {
       return null;
     }
     if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw wrong(at(name), value, "a whole number of 64 bits");
+      throw wrong(at(name), value, "a 64-bit integer");
     }
     return value.longValue();
   }
@@ -247,7 +247,7 @@ public final class Fields {
         name,
         (value, at) -> {
           if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw wrong(at, value, "a whole number of 64 bits");
+            throw wrong(at, value, "a 64-bit integer");
           }
           return value.longValue();
         });
@@ -357,7 +357,11 @@ public final class Fields {
     if (value != null && !List.of(accepted).contains(value)) {
       throw new MalformedRequestException(
           List.of(
-              new Fault(Fault.Code.UNSUPPORTED, at(name), value, String.join(" or ", accepted))));
+              new Fault(
+                  Fault.Code.UNSUPPORTED,
+                  at(name),
+                  value,
+                  "use " + String.join(" or ", accepted) + ", or omit the field")));
     }
   }
 
@@ -396,7 +400,7 @@ public final class Fields {
         .filter(field -> !isEmpty(field.getValue()))
         .map(field -> at(spelling.getOrDefault(field.getKey(), field.getKey())))
         .sorted()
-        .forEach(field -> warn(field + " is no field that is known here, and has no effect"));
+        .forEach(field -> warn(field + " is not a known field, and has no effect"));
     unread.clear();
   }
 

@@ -48,7 +48,9 @@ final class HealthJson {
       case SHELL -> new Probe.Shell(String.join(" ", rest));
       default ->
           throw Json.refuse(
-              "Healthcheck.Test", test.toString(), "NONE, CMD or CMD-SHELL and a command");
+              "Healthcheck.Test",
+              test.toString(),
+              "NONE, or CMD or CMD-SHELL followed by a command");
     };
   }
 

@@ -62,7 +62,9 @@ public final class Json {
       throw refuse(
           "body",
           text.length + " bytes",
-          "at most " + MAX_TOKENS + " names and values, which is what this manager's heap takes");
+          "at most "
+              + MAX_TOKENS
+              + " JSON tokens; send a smaller request, or give this manager more heap");
     }
     return Fields.root(parse(text, "body"));
   }
@@ -118,7 +120,7 @@ public final class Json {
       out.append('\n');
       return out.toByteArray();
     } catch (IOException impossible) {
-      throw new IllegalStateException("a tree can always be written", impossible);
+      throw new IllegalStateException("a JSON tree could not be serialized in memory", impossible);
     }
   }
 

@@ -51,7 +51,8 @@ final class MountJson {
                     tmpfs.lists("Options").stream()
                         .map(words -> String.join("=", words))
                         .toList()));
-    fields.refuse("ImageOptions", "services have no image mounts, in Docker neither");
+    fields.refuse(
+        "ImageOptions", "services cannot mount images, as in Docker; use a volume or a bind mount");
     return mount.build();
   }
 

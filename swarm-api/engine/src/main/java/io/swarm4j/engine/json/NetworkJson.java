@@ -48,8 +48,14 @@ public final class NetworkJson {
     }
     fields.only("Scope", "swarm");
     fields.maybeFlag("CheckDuplicate"); // This field is ignored, because names are always unique.
-    fields.refuse("ConfigOnly", "it is for networks of one node; create it at that node's engine");
-    fields.refuse("ConfigFrom", "it is for networks of one node; create it at that node's engine");
+    fields.refuse(
+        "ConfigOnly",
+        "this option applies only to networks of a single node; create the network directly on that"
+            + " node's Docker Engine");
+    fields.refuse(
+        "ConfigFrom",
+        "this option applies only to networks of a single node; create the network directly on that"
+            + " node's Docker Engine");
     spec.name(name)
         .driver(fields.text("Driver", "overlay"))
         .labels(fields.map("Labels"))
@@ -61,14 +67,15 @@ public final class NetworkJson {
         .options(options)
         .pools(fields.object("IPAM", NetworkJson::pools, List.of()));
     if (Boolean.FALSE.equals(fields.maybeFlag("EnableIPv4"))) {
-      throw Json.refuse("EnableIPv4", "false", "true: overlays always have IPv4 addresses");
+      throw Json.refuse(
+          "EnableIPv4", "false", "true, because overlay networks always have IPv4 addresses");
     }
     return spec.build();
   }
 
   private static List<IpPool> pools(Fields ipam) {
     ipam.only("Driver", "default");
-    ipam.ignore("Options", "the swarm's own address pools have none");
+    ipam.ignore("Options", "the swarm's built-in IPAM driver has no options");
     return ipam.objects("Config", NetworkJson::pool);
   }
 

@@ -28,7 +28,10 @@ final class PrivilegesJson {
 
   /** Parses {@code Privileges} into a list of security options. */
   static List<String> read(Fields fields) {
-    fields.refuse("CredentialSpec", "it is for containers of Windows, which no runtime has");
+    fields.refuse(
+        "CredentialSpec",
+        "credential specs apply only to Windows containers, which no runtime supports; remove the"
+            + " field");
     List<String> options = new ArrayList<>();
     fields.object("SELinuxContext", label -> label(label, options));
     fields.object("Seccomp", seccomp -> seccomp(seccomp, options));

@@ -39,8 +39,11 @@ public final class TaskSpecJson {
             driver -> new TaskSpec.LogDriver(driver.text("Name", ""), driver.map("Options"))));
     spec.forceUpdate(fields.number("ForceUpdate"));
     fields.refuse(
-        "PluginSpec", "install plugins on the engine of each node: docker plugin install");
-    fields.refuse("NetworkAttachmentSpec", "Docker refuses it, too, and uses it only internally");
+        "PluginSpec",
+        "install plugins on the Docker Engine of each node with docker plugin install");
+    fields.refuse(
+        "NetworkAttachmentSpec",
+        "this field is internal to Docker, which also rejects it; remove the field");
     fields.only("Runtime", "container");
     return spec.build();
   }

@@ -116,7 +116,8 @@ public final class ConnectRoutes {
           403,
           "container "
               + name(container)
-              + " runs a task, whose networks are those of its service: docker service update --network-add "
+              + " belongs to a task, so its service determines its networks; use docker service"
+              + " update --network-add "
               + network.name());
     } else if (!place(container, network).isMissingNode()) {
       throw new ApiException(
@@ -144,7 +145,8 @@ public final class ConnectRoutes {
       throw new ApiException(
           501,
           subject
-              + " runs a task, whose networks are those of its service: docker service update --network-rm "
+              + " belongs to a task, so its service determines its networks; use docker service"
+              + " update --network-rm "
               + network.name());
     } else if (place.isMissingNode()) {
       throw new ApiException(500, subject + " is not connected to network " + network.name());
@@ -154,7 +156,8 @@ public final class ConnectRoutes {
           subject
               + " was created on network "
               + network.name()
-              + ", and asks for all names there: stop it first, or create it anew");
+              + " and sends all its DNS queries there, so it cannot be disconnected while it runs;"
+              + " stop it first, or recreate it without the network");
     } else {
       leaveFirstNetworks(container, network);
     }
@@ -178,7 +181,8 @@ public final class ConnectRoutes {
           503,
           "container "
               + name(container)
-              + " would lose its other networks while no manager leads the swarm; try again");
+              + " cannot be disconnected while no manager leads the swarm, because it would lose"
+              + " its other networks too; try again later");
     }
     release(container.at("/Config/Labels").path(GuestServices.LABEL).asText(), network);
     container.withObject("/NetworkSettings/Networks").removeAll();
@@ -212,7 +216,10 @@ public final class ConnectRoutes {
     String reference = call.body().text("Container", "");
     if (!reference.matches("/?[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
       throw new ApiException(
-          400, "Container is '" + reference + "'; give the name or id of a container of this node");
+          400,
+          "invalid value '"
+              + reference
+              + "' for Container: give the name or id of a container on this node");
     }
     ObjectNode found =
         engine

@@ -84,7 +84,7 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     Task task = inTime ? decided(swarm.view(), service) : null;
     if (task == null || task.state() != TaskState.RUNNING) {
       throw new SwarmException(
-          "the container gets no address on its networks: "
+          "the container could not be assigned an address on its networks: "
               + (task == null ? late(swarm.view(), service) : task.status().err()));
     }
     return task;
@@ -93,7 +93,7 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   private static String late(View view, ServiceId service) {
     String why =
         view.tasksOf(service).stream().map(task -> task.status().err()).findFirst().orElse("");
-    return "the swarm did not place it within "
+    return "the swarm did not complete the network attachment within "
         + TIMEOUT.toSeconds()
         + " s"
         + (why.isEmpty() ? "" : ": " + why);

@@ -46,7 +46,9 @@ public record Authenticator(
     if (header != null) {
       Matcher bearer = BEARER.matcher(header);
       if (!bearer.matches()) {
-        throw refused("the header Authorization has no bearer token; write 'Bearer TOKEN'");
+        throw refused(
+            "the Authorization header does not contain a bearer token; use the form 'Bearer"
+                + " TOKEN'");
       }
       return new Credential.Token(bearer.group(1));
     } else if (certificate != null && ApiAuthority.isIssuerOf(certificate)) {
@@ -114,7 +116,10 @@ public record Authenticator(
     try {
       caller = check == null ? Optional.empty() : Objects.requireNonNull(check.apply(shown));
     } catch (RuntimeException failed) {
-      LOG.warn("the check of {} of a request failed", what, failed);
+      LOG.warn(
+          "the application's authentication callback failed to check {} of a request",
+          what,
+          failed);
       throw new ApiException(503, what + " could not be checked; try again");
     }
     return caller.orElseThrow(() -> refused(what + " is not valid"));
@@ -126,7 +131,8 @@ public record Authenticator(
     }
     Scope scope = IssuedCertificates.scope(state, caller.scope());
     if (scope == null) {
-      throw refused("scope " + caller.scope() + " of " + caller.name() + " does not exist");
+      throw refused(
+          "the scope " + caller.scope() + " of caller " + caller.name() + " does not exist");
     }
     return new Identity(caller.name(), scope.id(), caller.role());
   }

@@ -145,8 +145,9 @@ final class Backlog {
     if (now - warned >= WARNING_INTERVAL) {
       warned = now;
       LOG.warn(
-          "a connection of scope {} is cut off: {} bytes wait in it, and at most {} may for all"
-              + " scopes; close the clients that do not read, or give this manager more heap",
+          "closing a connection of scope {}, because it buffers {} bytes and all scopes together"
+              + " exceed the limit of {} bytes; stop the clients that do not read their responses,"
+              + " or give this manager more heap",
           worst.scope,
           worst.bytes,
           limit);

@@ -63,7 +63,9 @@ final class Bandwidth {
     }
     if (isFull()) {
       throw new ApiException(
-          429, "too many large answers wait for their clients at this manager; try again");
+          429,
+          "too many large responses are waiting to be read by clients of this manager; try again"
+              + " later");
     }
     Runnable release = hold(whole.body().length);
     // The stream never starts if the client has disconnected, so a timer releases the bytes in that

@@ -100,7 +100,8 @@ public final class Callers implements AutoCloseable {
         503,
         "the credential could not be checked within "
             + CHECK_LIMIT.toSeconds()
-            + " s: no manager leads, or the check does not answer; try again");
+            + " s, because no manager leads the swarm or the application's authentication callback"
+            + " has not returned; try again later");
   }
 
   private CompletionStage<Response> serve(Request request, Grant grant) {

@@ -110,7 +110,10 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
           .map(InetAddress::getHostAddress)
           .forEach(address -> hosts.add(address.replaceFirst("%.*", "")));
     } catch (SocketException unknown) {
-      LOG.warn("the certificate of the Engine API lacks this machine's addresses", unknown);
+      LOG.warn(
+          "the network interfaces could not be listed, so the server certificate of the Engine API"
+              + " does not contain their addresses",
+          unknown);
     }
     hosts.removeIf(host -> !host.matches("[-\\w.:]+"));
     return hosts;
@@ -155,7 +158,7 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("this is a server");
+    throw new CertificateException("this trust manager verifies only client certificates");
   }
 
   @Override

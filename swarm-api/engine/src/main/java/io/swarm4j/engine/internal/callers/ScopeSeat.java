@@ -42,6 +42,7 @@ public record ScopeSeat(Swarm swarm) implements NodeSeat {
 
   @Override
   public void update(long version, ClusterSpec settings, NewSecrets secrets) {
-    throw new PermissionDeniedException("the swarm's settings are closed to tenants");
+    throw new PermissionDeniedException(
+        "tenants cannot change the swarm's settings; ask the operator of the swarm");
   }
 }

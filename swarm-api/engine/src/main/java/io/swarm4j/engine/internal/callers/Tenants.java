@@ -158,7 +158,8 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       return work.get();
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
-      throw new ApiException(503, "this manager is closing; try another one");
+      throw new ApiException(
+          503, "this manager is shutting down; send the request to another manager");
     } finally {
       if (acquired) {
         turns.release();
@@ -201,7 +202,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       if (request.body().length > LARGE_BODY && delay.compareTo(MAX_DELAY_OF_LARGE) > 0) {
         throw new ApiException(
             429,
-            "this scope sends more than its share of requests; try again in "
+            "this scope has exceeded its request rate limit; try again in "
                 + (delay.toSeconds() + 1)
                 + " s");
       }

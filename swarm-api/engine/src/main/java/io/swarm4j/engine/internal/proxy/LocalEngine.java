@@ -143,7 +143,7 @@ public final class LocalEngine implements AutoCloseable {
       try {
         ask().toCompletableFuture().get(versionLimit.toMillis(), TimeUnit.MILLISECONDS);
       } catch (ExecutionException | TimeoutException silent) {
-        LOG.debug("engine={} does not tell its versions", address, silent);
+        LOG.debug("engine={} did not report its API versions", address, silent);
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
       }
@@ -334,7 +334,9 @@ public final class LocalEngine implements AutoCloseable {
         .whenComplete(
             (told, failure) -> {
               if (failure != null) {
-                LOG.warn("events of this node's engine are missing: {}", failure.getMessage());
+                LOG.warn(
+                    "an event stream omits the events of this node's container engine: {}",
+                    failure.getMessage());
               }
             });
   }
@@ -347,7 +349,9 @@ public final class LocalEngine implements AutoCloseable {
     return told.exceptionally(
         failure -> {
           if (Waiting.cause(failure) instanceof UnavailableException silent) {
-            LOG.warn("answered without the engine of this node: {}", silent.getMessage());
+            LOG.warn(
+                "a response omits the data of this node's container engine: {}",
+                silent.getMessage());
             return instead;
           }
           throw new CompletionException(Waiting.cause(failure));

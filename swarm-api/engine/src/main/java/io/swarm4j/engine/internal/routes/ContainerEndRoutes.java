@@ -53,7 +53,9 @@ public final class ContainerEndRoutes {
     Task task = find(call);
     if (call.query().get("signal") != null) {
       throw new ApiException(
-          400, "signal: the service of a task says which signal stops it, see --stop-signal");
+          400,
+          "the parameter signal is not supported for the container of a task; set the stop signal"
+              + " on the service with --stop-signal");
     } else if (!ContainerJson.isRunning(task)) {
       return CompletableFuture.completedFuture(Response.empty(304));
     }
@@ -69,7 +71,8 @@ public final class ContainerEndRoutes {
       int given = Integer.parseInt(seconds);
       return given < 0 ? FOREVER : Duration.ofSeconds(given);
     } catch (NumberFormatException malformed) {
-      throw new ApiException(400, "invalid value '" + seconds + "' for t: give whole seconds");
+      throw new ApiException(
+          400, "invalid value '" + seconds + "' for t: give a whole number of seconds");
     }
   }
 
@@ -118,7 +121,8 @@ public final class ContainerEndRoutes {
         409,
         "container "
             + TaskContainers.id(find(call))
-            + " belongs to a task; its swarm removes it, with the task or with its service");
+            + " belongs to a task and cannot be removed directly; the swarm removes the container"
+            + " together with its task or service");
   }
 
   private Task find(Call call) {

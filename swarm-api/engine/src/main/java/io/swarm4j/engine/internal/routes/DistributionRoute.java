@@ -86,17 +86,20 @@ record DistributionRoute(Access access) {
         ? new UnavailableException(
             "the registry of "
                 + image
-                + " does not answer node "
+                + " did not respond to node "
                 + access.seat().hostname()
-                + " in time: check the registry and the node's way to it, or deploy with"
-                + " --no-resolve-image")
+                + " in time; check that the registry is running and reachable from the node, or"
+                + " deploy with --no-resolve-image")
         : Waiting.cause(failure);
   }
 
   private static ApiException unasked(String name) {
     return new ApiException(
         404,
-        "no registry is asked for " + name + ": each node takes the image from its own runtime");
+        "the image "
+            + name
+            + " is not looked up in a registry, because each node takes the image from its own"
+            + " runtime");
   }
 
   private static Response json(ResolvedImage image) {

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineOnly {
   private static final String IMAGES =
-      "nodes get the images of services by themselves: docker service create";
+      "nodes obtain the images of services automatically, so use docker service create";
 
   /** The suggested alternatives, keyed by the first segment of the request path. */
   private static final Map<String, String> REMEDIES =
       Map.ofEntries(
           Map.entry(
               "containers",
-              "for the containers of tasks each node serves ps, inspect, logs, top, stats, exec,"
-                  + " attach, stop, kill, restart, wait and rm"),
+              "for the containers of tasks, every node supports ps, inspect, logs, top, stats,"
+                  + " exec, attach, stop, kill, restart, wait and rm"),
           Map.entry("images", IMAGES),
           Map.entry("build", IMAGES),
           Map.entry("session", IMAGES),
@@ -30,10 +30,12 @@ public final class EngineOnly {
           Map.entry("commit", IMAGES),
           Map.entry(
               "volumes",
-              "volumes are made where the tasks of a service run: docker service create --mount"),
+              "volumes are created on the nodes that run a service's tasks, so use docker service"
+                  + " create --mount"),
           Map.entry(
-              "networks", "services join networks: docker service update --network-add NETWORK"),
-          Map.entry("plugins", "install plugins on the engines of the nodes that have one"));
+              "networks",
+              "to attach a service to a network, use docker service update --network-add NETWORK"),
+          Map.entry("plugins", "install plugins directly on the nodes that run a Docker Engine"));
 
   private static final Set<String> NEW = Set.of("create", "start");
 
@@ -51,14 +53,15 @@ public final class EngineOnly {
     if (remedy == null) {
       return null;
     } else if (path.get(0).equals("containers") && NEW.contains(path.get(path.size() - 1))) {
-      remedy = "run it as a service of the swarm: docker service create";
+      remedy = "run the container as a service with docker service create";
     }
     String why =
         access.isTenant()
-            ? "the Docker Engines of the nodes are closed to tenants"
+            ? "tenants cannot use the Docker Engines of the nodes"
             // This node has an engine, so the request concerns a container on another node.
             : access.engine() != null
-                ? "only the Docker Engine of the container's own node does that"
+                ? "this operation is available only on the Docker Engine of the node that runs the"
+                    + " container"
                 : "this node has no Docker Engine";
     // Lookups get 404, so that a client that searches for a name continues with the next kind of
     // object.

@@ -137,7 +137,7 @@ public final class ExecRoutes {
           400,
           String.format(
               Locale.ROOT,
-              "invalid size of a terminal, h=%d w=%d: give rows and columns, 1 to %d each",
+              "invalid terminal size h=%d w=%d: the rows and the columns must each be from 1 to %d",
               rows,
               columns,
               TerminalSize.LARGEST));

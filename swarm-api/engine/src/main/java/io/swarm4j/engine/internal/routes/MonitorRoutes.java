@@ -34,7 +34,7 @@ public record MonitorRoutes(NodeSeat seat, @Nullable Supplier<String> metrics) {
   private static Response reading(Request request, Supplier<Response> answer) {
     return request.method().equals("GET") || request.method().equals("HEAD")
         ? answer.get()
-        : text(405, "only GET is possible on " + request.path() + "\n");
+        : text(405, "only GET and HEAD are allowed for " + request.path() + "\n");
   }
 
   private static Response health(List<String> reasons) {

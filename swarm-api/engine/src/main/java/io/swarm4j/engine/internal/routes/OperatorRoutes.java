@@ -99,7 +99,7 @@ public final class OperatorRoutes {
     return view.tasks().stream()
         .filter(
             task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
-        .map(task -> "service " + view.specOf(task).name() + " waits: " + task.status().err())
+        .map(task -> "service " + view.specOf(task).name() + " is waiting: " + task.status().err())
         .distinct()
         .sorted()
         .toList();
@@ -121,8 +121,9 @@ public final class OperatorRoutes {
               return text(
                   "the release of "
                       + service.name()
-                      + " is promoted"
-                      + (early ? " as soon as its jobs and canaries are ready" : ""));
+                      + (early
+                          ? " will be promoted as soon as its jobs and canaries are ready"
+                          : " has been promoted"));
             });
   }
 
@@ -131,13 +132,14 @@ public final class OperatorRoutes {
         .swarm()
         .services()
         .abortAsync(call.variable("name"))
-        .thenApply(service -> text("the release of " + service.name() + " is aborted"));
+        .thenApply(service -> text("the release of " + service.name() + " has been aborted"));
   }
 
   private Response backup(Call call) {
     String file = call.query().get("file", "");
     if (!file.startsWith("/") || file.indexOf('\0') >= 0) {
-      throw new ApiException(400, "file '" + file + "' is not an absolute path of the node");
+      throw new ApiException(
+          400, "the backup file '" + file + "' must be an absolute path on the node");
     }
     return text(access.seat().backup(Path.of(file)));
   }

@@ -39,7 +39,7 @@ final class PolicyText {
             default ->
                 throw invalid(
                     setting,
-                    "PART=VALUE for one of "
+                    "PART=VALUE, where PART is one of "
                         + String.join(", ", PARTS)
                         + Nearest.setting(parts[0], PARTS)
                             .map(near -> "; did you mean " + near + "?")
@@ -54,7 +54,7 @@ final class PolicyText {
       case "" -> null;
       case "prefers" -> MovePolicy.LocalData.PREFERS;
       case "requires" -> MovePolicy.LocalData.REQUIRES;
-      default -> throw invalid(setting, "prefers or requires");
+      default -> throw invalid(setting, "the value 'prefers' or 'requires'");
     };
   }
 

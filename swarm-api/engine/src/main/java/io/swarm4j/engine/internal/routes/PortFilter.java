@@ -37,7 +37,8 @@ record PortFilter(Protocol protocol, int first, int last) {
         400,
         String.format(
             Locale.ROOT,
-            "invalid filter '%s=%s': give ports such as 80, 8000-8010 or 53/udp, protocols are %s",
+            "invalid filter '%s=%s': give ports such as 80, 8000-8010 or 53/udp; the protocols are"
+                + " %s",
             key,
             text,
             Arrays.toString(Protocol.values()).toLowerCase(Locale.ROOT)));

@@ -55,7 +55,7 @@ final class QuotaText {
             () ->
                 invalid(
                     limit,
-                    "RESOURCE=AMOUNT for one of "
+                    "RESOURCE=AMOUNT, where RESOURCE is one of "
                         + String.join(", ", names)
                         + Nearest.setting(name, names)
                             .map(near -> "; did you mean " + near + "?")
@@ -72,7 +72,10 @@ final class QuotaText {
     Optional<String> thousands = AmbiguousNumbers.otherReading(text);
     if (resource != Resource.CPU && thousands.isPresent()) {
       throw invalid(
-          limit, thousands.get() + " or a number without the dot, which is ambiguous here");
+          limit,
+          thousands.get()
+              + " if the dot separates thousands; a dot that is followed by three digits is"
+              + " ambiguous");
     }
     BigDecimal number = new BigDecimal(parts.group(1));
     if (resource == Resource.CPU) {

@@ -90,7 +90,7 @@ final class RegistryHeader {
       }
       default ->
           throw new ApiException(
-              400, "unsupported registryAuthFrom value '" + from + "': spec or previous-spec");
+              400, "unsupported registryAuthFrom value '" + from + "': use spec or previous-spec");
     };
   }
 }

@@ -80,7 +80,7 @@ public final class ScopeRoutes {
     String name = required(call, "name");
     ScopeQuota quota = QuotaText.change(ScopeQuota.NONE, limits(call));
     scopes().create(name, quota);
-    return text("scope " + name + " was created; its quota: " + QuotaText.write(quota));
+    return text("scope " + name + " was created with the quota " + QuotaText.write(quota));
   }
 
   private Response update(Call call) {
@@ -94,7 +94,7 @@ public final class ScopeRoutes {
             .host()
             .join(scopes.changeQuota(name, present -> QuotaText.change(present, limits)))
             .quota();
-    return text("the quota of scope " + name + ": " + QuotaText.write(quota));
+    return text("the quota of scope " + name + " is " + QuotaText.write(quota));
   }
 
   private static List<String> limits(Call call) {
@@ -127,7 +127,8 @@ public final class ScopeRoutes {
     } else {
       scopes().remove(name);
     }
-    return text("scope " + name + " is closed; its name is free when its tasks have ended");
+    return text(
+        "scope " + name + " is being removed; its name can be reused once its tasks have stopped");
   }
 
   private ClientCertificates certificates() {
@@ -142,7 +143,8 @@ public final class ScopeRoutes {
     Caller caller = new Caller(required(call, "name"), required(call, "scope"), role(call));
     long days = call.count("days");
     if (days < 1 || days > MAX_DAYS) {
-      throw new ApiException(400, "invalid value '" + days + "' for days: give 1 to " + MAX_DAYS);
+      throw new ApiException(
+          400, "invalid value '" + days + "' for days: give a number from 1 to " + MAX_DAYS);
     }
     ClientCertificates.Issued issued = certificates().issue(caller, Duration.ofDays(days));
     return Answers.json(

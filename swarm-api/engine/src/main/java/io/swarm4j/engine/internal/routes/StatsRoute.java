@@ -108,7 +108,8 @@ public final class StatsRoute {
               report -> {
                 if (!report.isComplete()) {
                   String why = report.missing().get(0).reason();
-                  throw new ApiException(503, "no statistics of container " + name + ": " + why);
+                  throw new ApiException(
+                      503, "the statistics of container " + name + " are not available: " + why);
                 }
                 return report;
               });

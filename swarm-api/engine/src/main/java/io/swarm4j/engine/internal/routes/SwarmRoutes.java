@@ -116,7 +116,8 @@ public final class SwarmRoutes {
     if (managers.size() != 1 || !isAt(managers.get(0), options.advertise())) {
       throw new ApiException(
           400,
-          "ForceNewCluster: a manager that runs can neither remove the others nor change its address; stop it, and start it with --force-new-cluster");
+          "ForceNewCluster: a running manager cannot remove the other managers or change its"
+              + " address; stop the manager, and start it with --force-new-cluster");
     }
     ClusterSpec present = view.cluster().spec();
     ClusterSpec asked = EntryJson.settings(body, present);

@@ -45,7 +45,7 @@ public final class TopRoute {
     String options = call.query().get("ps_args", USUAL_OPTIONS).strip();
     if (access.isTenant() && !options.equals(USUAL_OPTIONS)) {
       throw new ApiException(
-          403, "ps_args: ps runs on the node, and takes no options from tenants");
+          403, "tenants cannot pass options to ps, because ps runs on the node; omit ps_args");
     }
     List<String> command = new ArrayList<>(List.of("ps"));
     command.addAll(List.of(options.split("\\s+")));

@@ -47,7 +47,7 @@ class BandwidthTest {
                 stalled.add(start(noisy.limit(large), false));
               }
             })
-        .hasMessageContaining("too many large answers");
+        .hasMessageContaining("too many large responses");
     Client other = start(quiet.limit(large), true);
     time.advance(Duration.ofSeconds(1));
     assertThat(other.bytes).isEqualTo(MEGABYTE.length);
