@@ -70,6 +70,6 @@ class AddressesTest {
 
   private static boolean waitsForAnAddress(Task task) {
     return task.status().reason() instanceof Reason.Allocation reason
-        && reason.detail().contains("5 of 5 addresses are held");
+        && reason.detail().contains("5 of 5 addresses are in use");
   }
 }

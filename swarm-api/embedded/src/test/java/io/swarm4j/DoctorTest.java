@@ -92,7 +92,9 @@ class DoctorTest {
           .satisfies(
               one -> {
                 assertThat(one.place()).contains(node + ":" + PORT, "published");
-                assertThat(one.intended()).startsWith("open for").contains(":" + PORT);
+                assertThat(one.intended())
+                    .startsWith("open and forwarding to")
+                    .contains(":" + PORT);
                 assertThat(one.actual()).isEmpty();
               });
       assertThat(swarm.services().health("web").ports())

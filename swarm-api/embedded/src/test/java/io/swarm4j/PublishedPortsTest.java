@@ -171,8 +171,7 @@ class PublishedPortsTest {
 
     assertThat(swarm.services().await("lost", Duration.ofSeconds(1)))
         .hasToString(
-            "lost: 1 of 1 running after 1 s; nowhere7:7003 does not answer: no interface of that"
-                + " name");
+            "lost: 1 of 1 running after 1 s; nowhere7:7003 does not answer: there is no network interface with that name");
     assertThat(ask("127.0.0.1", 7002)).isEqualTo("web.1");
     for (String node : swarm.nodeAddresses().values()) {
       assertThatThrownBy(() -> ask(node, 7002)).isInstanceOf(ConnectException.class);
@@ -180,7 +179,8 @@ class PublishedPortsTest {
     assertThat(swarm.services().health("web").ports()).isEmpty();
     assertThat(swarm.services().health("lost").ports())
         .singleElement()
-        .hasToString("service lost is not reachable at nowhere7:7003: no interface of that name");
+        .hasToString(
+            "service lost is not reachable at nowhere7:7003: there is no network interface with that name");
   }
 
   private static PortSpec bound(int port, String bind) {
@@ -211,7 +211,8 @@ class PublishedPortsTest {
         .hasToString(
             "web: 1 of 1 running after 1 s; 127.0.0.1:"
                 + PORT
-                + " does not answer: SCTP needs the kernel's data plane, with containers");
+                + " does not answer: the user-space data plane does not support SCTP;"
+                + " run the service in containers on the kernel's data plane");
   }
 
   private void run(ServiceSpec spec) {

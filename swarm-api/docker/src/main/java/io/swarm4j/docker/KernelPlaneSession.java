@@ -321,7 +321,7 @@ final class KernelPlaneSession {
               service == null ? "" : service.name(),
               hostname,
               InetSocketAddress.createUnresolved(asked.name(), asked.port()),
-              "no interface of that name",
+              "there is no network interface with that name",
               service == null ? "" : service.scope()));
     }
     return found;

@@ -220,7 +220,7 @@ class KernelNetworksTest extends OnKernelPlane {
         "one subnet of each");
     refused(
         network("six").pools(List.of(IpPool.of("10.0.20.0/24"), IpPool.of("fd00:20::/64"))),
-        "true from the beginning of a network that has a pool of IPv6");
+        "true, because the network has an IPv6 pool; enable ipv6 when you create the network");
   }
 
   @Test

@@ -183,7 +183,7 @@ class KernelPortsTest extends OnKernelPlane {
         .containsExactlyInAnyOrder(
             NAMES.stream()
                 .map(
-                    "service bound is not reachable at nowhere7:5014 of node %s: no interface of that name"
+                    "service bound is not reachable at nowhere7:5014 of node %s: there is no network interface with that name"
                         ::formatted)
                 .toArray(String[]::new));
     isNotReached("bound");

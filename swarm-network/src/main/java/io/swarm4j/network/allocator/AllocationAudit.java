@@ -173,19 +173,20 @@ public final class AllocationAudit {
   private void take(Claim claim, Id id, Consumer<String> defect) {
     Id other = holders.putIfAbsent(claim, id);
     if (other != null) {
-      defect.accept(claim + " is held by " + other + " and " + id);
+      defect.accept(claim + " is assigned to both " + other + " and " + id);
     }
     if (claim instanceof Address address) {
       mustFit(address, id, defect);
     } else if (claim instanceof Port port && port.key().port() == 0) {
-      defect.accept("service " + id + " has an endpoint with an open port: " + port);
+      defect.accept(
+          "service " + id + " has a published port without a number in its endpoint: " + port);
     }
   }
 
   private void mustFit(Address address, Id holder, Consumer<String> defect) {
     if (pools.getOrDefault(address.network(), List.of()).stream()
         .noneMatch(pool -> pool.isUsable(address.ip()))) {
-      defect.accept(address + ", held by " + holder + ", is not one of that network's");
+      defect.accept(address + ", held by " + holder + ", is not a usable address of that network");
     }
   }
 

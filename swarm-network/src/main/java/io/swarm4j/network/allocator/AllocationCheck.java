@@ -53,11 +53,11 @@ public final class AllocationCheck {
     Map<Subnet, NetworkId> subnets = new TreeMap<>((a, b) -> a.first().compareTo(b.first()));
     for (Network network : state.networks()) {
       if (!network.pools().isEmpty() && vnis.put(network.vni(), network.id()) != null) {
-        defect.accept("VXLAN identifier " + network.vni() + " is given to two networks");
+        defect.accept("VXLAN identifier " + network.vni() + " is assigned to two networks");
       }
       for (IpPool pool : network.pools()) {
         if (subnets.put(pool.subnet(), network.id()) != null) {
-          defect.accept("subnet " + pool.subnet() + " is given to two networks");
+          defect.accept("subnet " + pool.subnet() + " is assigned to two networks");
         }
       }
     }
@@ -90,7 +90,11 @@ public final class AllocationCheck {
           && task.status().reason() instanceof Reason.Allocation wait
           && wait.resource().equals(Shortage.ADDRESS)
           && hasFreeAddresses(state, holdings, task)) {
-        found.add("task " + state.nameOf(task) + " waits for an address: " + wait.detail());
+        found.add(
+            "task "
+                + state.nameOf(task)
+                + " waits for an address although one is free: "
+                + wait.detail());
       }
     }
     return found;
@@ -126,7 +130,13 @@ public final class AllocationCheck {
       holdings.of(network.id()).forEach((ip, holders) -> stored.put(ip, holders.get(0)));
       remembered.entrySet().removeIf(entry -> isReservation(state, network, entry, stored));
       if (!remembered.equals(stored)) {
-        found.add("network " + network.name() + ": stored " + stored + ", ledger " + remembered);
+        found.add(
+            "the addresses of network "
+                + network.name()
+                + " differ: the store has "
+                + stored
+                + ", but the allocator has "
+                + remembered);
       }
     }
     for (Protocol protocol : Protocol.values()) {
@@ -138,7 +148,13 @@ public final class AllocationCheck {
       }
       SortedMap<Integer, ServiceId> remembered = allocations.services().ports().holders(protocol);
       if (!remembered.equals(stored)) {
-        found.add(protocol + " ports: stored " + stored + ", ledger " + remembered);
+        found.add(
+            "the published "
+                + protocol
+                + " ports differ: the store has "
+                + stored
+                + ", but the allocator has "
+                + remembered);
       }
     }
     return found;

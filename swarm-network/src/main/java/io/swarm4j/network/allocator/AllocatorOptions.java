@@ -48,7 +48,7 @@ public record AllocatorOptions(
                 && firstDynamicPort <= PortAllocator.DYNAMIC_LAST,
             "firstDynamicPort",
             firstDynamicPort,
-            "a port of the dynamic range")
+            "a port in the dynamic range, 30000 to 32767")
         .orThrow();
   }
 

@@ -172,7 +172,7 @@ final class NetworkBook {
         + (known
             ? clash.text(other == null ? "" : other.name())
             : "subnet " + clash.wanted() + " is not available")
-        + "; create it anew with another subnet";
+        + "; remove the network and create it again with another subnet";
   }
 
   /**
@@ -205,7 +205,7 @@ final class NetworkBook {
           "subnet",
           "no /"
               + prefix
-              + " is free in the address pools "
+              + " subnet is free in the address pools "
               + sources
               + " for network '"
               + network.name()
@@ -223,10 +223,11 @@ final class NetworkBook {
         return (clash.node().isEmpty() ? "the host" : "node " + clash.node())
             + " has a route to "
             + clash.present()
-            + ": give the network a subnet of its own, or the swarm another --default-addr-pool";
+            + ", which covers the pool; specify a subnet for the network, or give the swarm another"
+            + " --default-addr-pool";
       }
     }
-    return "remove networks, or give it a subnet of its own";
+    return "remove unused networks, or specify a subnet for this network";
   }
 
   private static IpPool withGateway(IpPool pool) {
@@ -264,16 +265,16 @@ final class NetworkBook {
     return Shortage.usedUp(
         id,
         (usage.size() == 1
-                ? "pool "
+                ? "address pool "
                     + usage.get(0).subnet()
                     + " of network '"
                     + name
-                    + "' is used up: "
+                    + "' is exhausted: "
                     + usage.get(0).held()
                     + " of "
                     + usage.get(0).total()
-                    + " addresses are held"
-                : "the pools of network '" + name + "' are used up: " + pools)
-            + "; remove tasks or give the network a further pool");
+                    + " addresses are in use"
+                : "the address pools of network '" + name + "' are exhausted: " + pools)
+            + "; remove tasks, or add another address pool to the network");
   }
 }

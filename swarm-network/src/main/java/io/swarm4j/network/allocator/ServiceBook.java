@@ -80,14 +80,15 @@ final class ServiceBook {
   List<String> restore(State state, Service service) {
     List<String> defects = new ArrayList<>();
     for (PortSpec refused : ports.restore(service.id(), service.endpoint().ports())) {
-      defects.add("port " + refused.published() + " has two holders");
+      defects.add("port " + refused.published() + " is already published by another service");
     }
     List<VirtualIp> restored = new ArrayList<>();
     for (VirtualIp vip : service.endpoint().virtualIps()) {
       if (networks.addresses().restore(vip.network(), vip.address(), service.id())) {
         restored.add(vip);
       } else {
-        defects.add("address " + vip.address() + " has two holders");
+        defects.add(
+            "address " + vip.address() + " is already in use or does not belong to its network");
       }
     }
     remember(virtualIps, service.id(), restored);
@@ -226,11 +227,13 @@ final class ServiceBook {
   private String trouble(Wish wish, Ip address) {
     Id holder = networks.addresses().holder(wish.network(), address);
     return holder == null
-        ? "is not one of network " + wish.network() + " that tasks can have"
+        ? "is outside the subnets of network "
+            + wish.network()
+            + ", or is reserved for the network itself; choose another address"
         : "is held by "
             + (holder instanceof TaskId ? "task " : "service ")
             + holder
-            + "; choose another one or wait until it is free";
+            + "; choose another address, or wait until this address is free";
   }
 
   private static boolean belongs(@Nullable Task task, ServiceId service) {
@@ -263,7 +266,7 @@ final class ServiceBook {
         + PortAllocator.DYNAMIC_FIRST
         + " to "
         + PortAllocator.DYNAMIC_LAST
-        + " are in use; publish the port under a number outside of that range";
+        + " are in use; specify a published port outside that range";
   }
 
   /** Releases all ports, virtual addresses and reserved addresses of a service. */

@@ -236,7 +236,11 @@ final class TaskBook {
     NodeId home = task == null ? null : task.nodeId();
     Node node = home == null ? null : state.node(home);
     if (node == null || node.status().state() != NodeState.DOWN) {
-      return "address " + address + " is held by " + holder + "; the task waits until it is free";
+      return "address "
+          + address
+          + " is held by "
+          + holder
+          + "; the task waits until the address is free";
     }
     return "address "
         + address

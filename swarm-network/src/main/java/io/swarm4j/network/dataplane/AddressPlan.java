@@ -113,11 +113,12 @@ public final class AddressPlan implements AutoCloseable {
     if (!candidate.subnet().contains(mine.first())) {
       candidate.close();
       throw new ConflictException(
-          "the addresses of swarm "
+          "swarm "
               + swarm
-              + " lie in "
+              + " has its addresses in "
               + mine
-              + ", which another swarm on this machine holds; close that one, then start again");
+              + ", but another swarm on this machine is using that range; close the other swarm,"
+              + " then start this swarm again");
     }
     return of(candidate);
   }

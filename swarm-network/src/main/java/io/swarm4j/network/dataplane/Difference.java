@@ -23,10 +23,10 @@ public record Difference(String place, String intended, String actual, String re
       return place + ": " + actual + "; " + remedy;
     }
     return place
-        + ": "
+        + " is not in the desired state (expected: "
         + (intended.isEmpty() ? "nothing" : intended)
-        + " is intended, "
+        + "; actual: "
         + (actual.isEmpty() ? "nothing" : actual)
-        + " is there";
+        + ")";
   }
 }

@@ -380,12 +380,14 @@ public final class FrontendPlan {
                 service,
                 "",
                 socket(LOCALHOST, place.port()),
-                "SCTP needs the kernel's data plane, with containers"));
+                "the user-space data plane does not support SCTP; run the service in containers on"
+                    + " the kernel's data plane"));
       }
       for (String bind : place.bind()) {
         if (BindAddresses.of(bind, BindAddresses::ofThisMachine).isEmpty()) {
           InetSocketAddress nowhere = InetSocketAddress.createUnresolved(bind, place.port());
-          problems.add(closed(service, "", nowhere, "no interface of that name"));
+          problems.add(
+              closed(service, "", nowhere, "there is no network interface with that name"));
         }
       }
     }
@@ -404,8 +406,9 @@ public final class FrontendPlan {
               services.get(place.id()),
               "",
               socket(LOCALHOST, place.port()),
-              "in user space datagrams stay on their machine, and the tasks run on others: run one"
-                  + " on each node, or use the kernel's data plane"));
+              "the user-space data plane cannot forward UDP to other machines, and no task of the"
+                  + " service runs on this machine; run a task on each node, or use the kernel's"
+                  + " data plane"));
     }
     for (ServiceFrontend place : taken) {
       Node node = place.node() == null ? null : view.node(place.node());
@@ -415,9 +418,9 @@ public final class FrontendPlan {
                 services.get(place.id()),
                 node.hostname(),
                 socket(node.status().address(), place.port()),
-                "another node of the same address has that port; publish it in mode ingress, or"
-                    + " give nodes addresses of their own, on Linux by 'ip address add 127.0.0.1/8"
-                    + " dev lo' before the swarm starts"));
+                "another node with the same address already uses this port; publish the port in"
+                    + " ingress mode, or give each node its own address (on Linux, run 'ip address"
+                    + " add 127.0.0.1/8 dev lo' before the swarm starts)"));
       }
     }
     return problems;
@@ -473,6 +476,7 @@ public final class FrontendPlan {
       InetSocketAddress at = backend.address();
       addresses.add(at.getAddress().getHostAddress() + ":" + at.getPort());
     }
-    return "open for " + (addresses.isEmpty() ? "no backend" : String.join(", ", addresses));
+    return "open and forwarding to "
+        + (addresses.isEmpty() ? "no backend" : String.join(", ", addresses));
   }
 }

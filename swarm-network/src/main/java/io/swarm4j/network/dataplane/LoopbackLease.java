@@ -79,8 +79,9 @@ public final class LoopbackLease implements AutoCloseable {
         .orThrow();
     if (!isSupported()) {
       throw new UnavailableException(
-          "this platform cannot listen on loopback addresses other than 127.0.0.1: use mapped"
-              + " ports, or add the addresses to the loopback interface");
+          "this platform cannot listen on loopback addresses other than 127.0.0.1; add the"
+              + " addresses to the loopback interface, or use an embedded swarm, which then maps"
+              + " all ports to 127.0.0.1");
     }
     for (int i = 0; i < BLOCKS; i++) {
       int block = FIRST_BLOCK + (start - FIRST_BLOCK + i) % BLOCKS;
@@ -96,8 +97,8 @@ public final class LoopbackLease implements AutoCloseable {
             + FIRST_BLOCK
             + ".0.0/16 to 127."
             + LAST_BLOCK
-            + ".0.0/16 are taken: close a swarm of this machine, or the program that listens on"
-            + " port "
+            + ".0.0/16 are in use; close a swarm on this machine, or stop the program that listens"
+            + " on port "
             + lockPort
             + " of all addresses");
   }
@@ -131,7 +132,7 @@ public final class LoopbackLease implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot give back " + this, e);
+      throw new UncheckedIOException("cannot release " + this, e);
     }
   }
 

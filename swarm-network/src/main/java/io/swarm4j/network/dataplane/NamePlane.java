@@ -128,12 +128,12 @@ final class NamePlane implements AutoCloseable {
         .forEach(
             (gateway, network) -> {
               if (actual.remove(network) == null) {
-                found.add(new Difference("names of network " + network, "" + gateway, ""));
+                found.add(new Difference("name server of network " + network, "" + gateway, ""));
               }
             });
     actual.forEach(
         (network, address) ->
-            found.add(new Difference("names of network " + network, "", "" + address)));
+            found.add(new Difference("name server of network " + network, "", "" + address)));
     return found;
   }
 

@@ -268,7 +268,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
                         plan.opened(result.listening());
                         inForce(revision, plan.problems(result.bindFailures()));
                       } else if (!closed) {
-                        LOG.error("the balancer did not take revision {}", revision, failure);
+                        LOG.error(
+                            "the balancer could not apply the configuration of revision {}",
+                            revision,
+                            failure);
                         inForce(revision, plan.allClosed("the balancer failed: " + failure));
                       }
                       apply();
@@ -288,7 +291,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       newProblems.forEach(
           closed ->
               LOG.warn(
-                  "service {} is not reached at {}: {}",
+                  "service {} is not reachable at {}: {}",
                   closed.service(),
                   closed.address(),
                   closed.cause()));
@@ -371,7 +374,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
                 () -> {
                   if (waiting.remove(entry)) {
                     LOG.warn(
-                        "task {} is stopped though its withdrawal was not confirmed", task.id());
+                        "task {} will be stopped although the balancer has not confirmed in time"
+                            + " that it sends no new connections to the task",
+                        task.id());
                     done.complete(null);
                   }
                 });
@@ -547,7 +552,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stuck) {
-      LOG.warn("the data plane of {} did not end gracefully", name, stuck);
+      LOG.warn("the data plane of {} did not shut down cleanly", name, stuck);
     } finally {
       loop.close();
     }

@@ -34,7 +34,7 @@ abstract class LoopSocket implements NioIoHandle {
     IoRegistration made = loop.register(this).getNow();
     if (made == null) {
       channel.close();
-      throw new IOException("the name server shuts down");
+      throw new IOException("the name server is shutting down");
     }
     registration = made;
     made.submit(NioIoOps.READ);

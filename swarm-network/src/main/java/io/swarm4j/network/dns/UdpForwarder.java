@@ -140,7 +140,7 @@ final class UdpForwarder implements AutoCloseable {
         watch(pending);
         return;
       } catch (IOException e) {
-        log.debug("Cannot ask {}: {}", server, e.toString());
+        log.debug("Cannot send a query to the upstream name server {}: {}", server, e.toString());
         pending.upstream++;
       }
     }

@@ -130,7 +130,7 @@ final class Wire {
     for (String label : text.split("\\.", -1)) {
       byte[] raw = label.getBytes(ISO_8859_1);
       if (raw.length == 0 || raw.length > MAX_LABEL_LENGTH) {
-        throw new IllegalArgumentException("not a domain name: " + text);
+        throw new IllegalArgumentException("'" + text + "' is not a valid domain name");
       }
       bytes.write(raw.length);
       bytes.writeBytes(raw);

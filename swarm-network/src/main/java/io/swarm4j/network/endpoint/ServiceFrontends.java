@@ -240,7 +240,7 @@ final class ServiceFrontends {
   private static Backend backend(Task task, Ip address, int port) {
     NodeId node = task.nodeId();
     if (node == null) {
-      throw new AssertionError("a task that serves has a node: " + task.id());
+      throw new AssertionError("task " + task.id() + " serves traffic but has no node");
     }
     return new Backend(task.id(), address, port, node);
   }

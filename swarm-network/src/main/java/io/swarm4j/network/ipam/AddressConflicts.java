@@ -59,7 +59,11 @@ public final class AddressConflicts {
             || (spec.mode() instanceof ServiceMode.ReplicatedJob job && job.maxConcurrent() == 1);
     if (!single) {
       faults.add(
-          contradiction(path, address, "a fixed address only where one task runs at a time"));
+          contradiction(
+              path,
+              address,
+              "a service that runs only one task at a time, because tasks cannot share a fixed"
+                  + " address; use a single replica, or remove the address"));
     }
     if (spec.effectiveUpdate().order() == UpdateOrder.START_FIRST
         || spec.effectiveRollback().order() == UpdateOrder.START_FIRST) {
@@ -67,7 +71,8 @@ public final class AddressConflicts {
           contradiction(
               path,
               address,
-              "update order stop-first: two tasks cannot have one address at the same time"));
+              "the order stop-first for updates and rollbacks, because two tasks cannot have the"
+                  + " same fixed address at the same time"));
     }
   }
 
@@ -79,7 +84,11 @@ public final class AddressConflicts {
       State state, Network network, Ip address, @Nullable ServiceId self) {
     List<IpPool> pools = network.pools().isEmpty() ? network.spec().pools() : network.pools();
     if (pools.stream().noneMatch(pool -> new AddressPool(pool).isUsable(address))) {
-      return "network '" + network.name() + "' has no such address for tasks, only " + text(pools);
+      return "network '"
+          + network.name()
+          + "' cannot assign this address to a task, because the address is reserved or outside its"
+          + " subnets: "
+          + text(pools);
     }
     for (Service other : state.services()) {
       if (!other.id().equals(self)) {
@@ -96,7 +105,8 @@ public final class AddressConflicts {
 
   private static String text(List<IpPool> pools) {
     return pools.isEmpty()
-        ? "the next free subnet, once it is used; give the network a subnet of its own"
+        ? "the network gets a subnet only when it is first used, so specify a subnet when you"
+            + " create the network"
         : String.join(", ", pools.stream().map(pool -> pool.subnet().toString()).toList());
   }
 

@@ -55,7 +55,8 @@ public final class SubnetConflicts {
                 "pools[" + i + "].subnet",
                 wanted.toString(),
                 !seen.confinedTo().isEmpty() && (other == null || seen.network(other.id()) == null)
-                    ? "another subnet, or none: this one is not available"
+                    ? "another subnet, because this subnet is not available; omit the subnet to"
+                        + " have a free one assigned"
                     : "another subnet: " + clash.text(other == null ? "" : other.name())));
       }
     }

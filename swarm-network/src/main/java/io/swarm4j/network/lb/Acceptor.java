@@ -37,7 +37,8 @@ final class Acceptor implements Watcher {
     try {
       watch.begin(loop, Watch.ACCEPT);
     } catch (IOException e) {
-      throw new UnavailableException("cannot accept connections: the balancer shuts down", e);
+      throw new UnavailableException(
+          "cannot accept connections because the balancer is shutting down", e);
     }
   }
 
@@ -75,7 +76,7 @@ final class Acceptor implements Watcher {
    */
   private void pause(Throwable cause) {
     log.warn(
-        "Cannot accept on {}, trying again in {} ms: {}",
+        "Cannot accept connections on {}, trying again in {} ms: {}",
         listener.describe().actual(),
         PAUSE_MILLIS,
         cause.toString());

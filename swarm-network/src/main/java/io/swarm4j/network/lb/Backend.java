@@ -29,7 +29,7 @@ public record Backend(String id, InetSocketAddress address, boolean sameNode, in
    */
   public Backend {
     Check.of("Backend '" + id + "'")
-        .that(!id.isBlank(), "id", id, "the id of its task")
+        .that(!id.isBlank(), "id", id, "a non-blank id, such as the id of the backend's task")
         .that(
             !address.isUnresolved() && address.getPort() != 0,
             "address",

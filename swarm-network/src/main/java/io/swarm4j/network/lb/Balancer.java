@@ -263,7 +263,13 @@ public final class Balancer implements AutoCloseable {
     private @Nullable BackendRelays relays;
 
     private Builder(String name) {
-      Check.of("Balancer").that(!name.isBlank(), "name", name, "the name of its node").orThrow();
+      Check.of("Balancer")
+          .that(
+              !name.isBlank(),
+              "name",
+              name,
+              "a non-blank name, such as the name of the balancer's node")
+          .orThrow();
       this.name = name;
     }
 

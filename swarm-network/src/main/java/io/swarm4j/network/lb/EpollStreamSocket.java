@@ -51,7 +51,7 @@ record EpollStreamSocket(NativeSocket socket, InetSocketAddress remoteAddress)
     try {
       socket.shutdown(false, true);
     } catch (NotYetConnectedException goneAlready) {
-      log.trace("{} is gone already", socket, goneAlready);
+      log.trace("The connection of {} is already closed", socket, goneAlready);
     }
   }
 
@@ -65,7 +65,7 @@ record EpollStreamSocket(NativeSocket socket, InetSocketAddress remoteAddress)
     try {
       socket.setSoLinger(0);
     } catch (IOException e) {
-      log.trace("{} is gone already", socket, e);
+      log.trace("The connection of {} is already closed", socket, e);
     }
   }
 }

@@ -61,7 +61,7 @@ final class EpollTransport implements Transport {
     try {
       return NativeSocket.stream(Transport.family(address));
     } catch (ChannelException e) {
-      throw new IOException("this machine opens no socket for " + address, e);
+      throw new IOException("cannot create a socket for " + address, e);
     }
   }
 
@@ -69,7 +69,7 @@ final class EpollTransport implements Transport {
     try {
       return NativeSocket.packet(Transport.family(address));
     } catch (ChannelException e) {
-      throw new IOException("this machine opens no socket for " + address, e);
+      throw new IOException("cannot create a socket for " + address, e);
     }
   }
 

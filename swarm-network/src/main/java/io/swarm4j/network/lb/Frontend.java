@@ -54,7 +54,8 @@ public record Frontend(
     backends = List.copyOf(backends);
     Check check =
         Check.of("Frontend '" + id + "'")
-            .that(!id.isBlank(), "id", id, "a stable name")
+            .that(
+                !id.isBlank(), "id", id, "a non-blank id that stays the same across configurations")
             .present(protocol, "protocol")
             .present(algorithm, "algorithm")
             .present(proxyProtocol, "proxyProtocol")
@@ -64,7 +65,8 @@ public record Frontend(
                     || (proxyProtocol == ProxyProtocol.NONE && !options.proxyProtocolIn()),
                 "proxyProtocol",
                 proxyProtocol,
-                "none; it is for TCP")
+                "none, with proxyProtocolIn disabled, because the PROXY protocol is supported only"
+                    + " for TCP")
             .that(!binds.isEmpty(), "binds", binds, "at least one address to listen on")
             .unique(backends, Backend::id, "backends");
     for (InetSocketAddress bind : binds) {

@@ -47,8 +47,16 @@ public record FrontendOptions(
   public FrontendOptions {
     Check.of("FrontendOptions")
         .that(!stickiness.isNegative(), "stickiness", stickiness, "zero or more")
-        .that(maxConnections >= 0, "maxConnections", maxConnections, "0 for any number, or more")
-        .that(maxPerBackend >= 0, "maxPerBackend", maxPerBackend, "0 for any number, or more")
+        .that(
+            maxConnections >= 0,
+            "maxConnections",
+            maxConnections,
+            "a positive number, or 0 for no limit")
+        .that(
+            maxPerBackend >= 0,
+            "maxPerBackend",
+            maxPerBackend,
+            "a positive number, or 0 for no limit")
         .that(!idleTimeout.isNegative(), "idleTimeout", idleTimeout, "zero or more")
         .that(!slowStart.isNegative(), "slowStart", slowStart, "zero or more")
         .orThrow();

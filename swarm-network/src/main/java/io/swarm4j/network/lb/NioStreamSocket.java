@@ -64,7 +64,7 @@ record NioStreamSocket(SocketChannel channel) implements StreamSocket, NioSocket
     try {
       channel.setOption(StandardSocketOptions.SO_LINGER, 0);
     } catch (IOException e) {
-      log.trace("{} is gone already", channel, e);
+      log.trace("The connection of {} is already closed", channel, e);
     }
   }
 

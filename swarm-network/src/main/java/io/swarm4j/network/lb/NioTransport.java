@@ -76,7 +76,8 @@ final class NioTransport implements Transport {
     try {
       channel = opening.open(Transport.family(address));
     } catch (UnsupportedOperationException e) {
-      throw new IOException("this machine has no " + Transport.family(address), e);
+      throw new IOException(
+          "this machine does not support the protocol family " + Transport.family(address), e);
     }
     try {
       channel.configureBlocking(false);

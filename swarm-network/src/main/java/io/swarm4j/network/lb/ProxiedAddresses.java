@@ -56,12 +56,12 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
       return readBinary(bytes);
     }
     if (first >= 0 && first != 'P') {
-      throw new MalformedException("no PROXY protocol header");
+      throw new MalformedException("the connection does not begin with a PROXY protocol header");
     }
     int end = bytes.indexOf(bytes.readerIndex(), bytes.readerIndex() + available, (byte) '\n');
     if (end < 0) {
       if (available > MAX_LINE_LENGTH) {
-        throw new MalformedException("the PROXY protocol line does not end");
+        throw new MalformedException("the PROXY protocol line exceeds the maximum length");
       }
       return null;
     }
@@ -77,12 +77,13 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
     }
     boolean known = words.length == 6 && (words[1].equals("TCP4") || words[1].equals("TCP6"));
     if (!known || !words[0].equals("PROXY")) {
-      throw new MalformedException("not a PROXY protocol line: " + words[0]);
+      throw new MalformedException(
+          "the PROXY protocol line is malformed; it begins with " + words[0]);
     }
     try {
       return new ProxiedAddresses(address(words[2], words[4]), address(words[3], words[5]));
     } catch (InvalidSpecException | IllegalArgumentException e) {
-      throw new MalformedException("not an address in the PROXY protocol line");
+      throw new MalformedException("the PROXY protocol line contains an invalid address or port");
     }
   }
 
@@ -102,7 +103,7 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
     if (!Arrays.equals(signature, ProxyHeader.SIGNATURE)
         || (command != PROXY && command != LOCAL)
         || HEAD + length > MAX_LENGTH) {
-      throw new MalformedException("not a PROXY protocol header of version 2");
+      throw new MalformedException("the version 2 PROXY protocol header is malformed or too long");
     }
     if (bytes.readableBytes() < HEAD + length) {
       return null;
@@ -133,7 +134,7 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
     try {
       return InetAddress.getByAddress(raw);
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("an array of 4 or 16 bytes must be a valid IP address", e);
     }
   }
 }

@@ -123,7 +123,10 @@ final class ProxySession {
     try {
       claimed = ProxiedAddresses.read(scratch);
     } catch (ProxiedAddresses.MalformedException e) {
-      log.debug("A client of {} does not speak PROXY protocol: {}", frontend.id(), e.getMessage());
+      log.debug(
+          "A client of frontend {} did not send a valid PROXY protocol header: {}",
+          frontend.id(),
+          e.getMessage());
       refuse();
       return;
     }
@@ -207,7 +210,9 @@ final class ProxySession {
     loop.connecting().add(this);
     connectTimeout =
         loop.schedule(
-            () -> retry(new IOException("no answer within " + loop.connectTimeout())),
+            () ->
+                retry(
+                    new IOException("the backend did not answer within " + loop.connectTimeout())),
             loop.connectTimeout().toMillis(),
             TimeUnit.MILLISECONDS);
     return false;
@@ -246,7 +251,7 @@ final class ProxySession {
   }
 
   private void giveUp(Target failed, Exception cause) {
-    log.debug("Backend {} did not take a connection: {}", failed.backend(), cause.toString());
+    log.debug("Backend {} did not accept a connection: {}", failed.backend(), cause.toString());
     stopDialling();
     loop.counters().connectFailures.increment();
     frontend.connectFailures.increment();
@@ -263,7 +268,7 @@ final class ProxySession {
    */
   void reconsider() {
     if (target != null && !listener.frontend().offers(target.backend())) {
-      retry(new IOException("withdrawn"));
+      retry(new IOException("the backend was removed from the configuration"));
     }
   }
 
@@ -334,7 +339,7 @@ final class ProxySession {
   void cut(String backendId) {
     if (target != null && target.backend().id().equals(backendId)) {
       if (loop.connecting().contains(this)) {
-        retry(new IOException("cut"));
+        retry(new IOException("the backend's connections are being closed"));
       } else if (cutLimit == null) {
         cutLimit =
             loop.schedule(this::abort, loop.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -363,7 +368,7 @@ final class ProxySession {
         close(!from.inputEnded());
       }
     } catch (IOException e) {
-      log.trace("A connection through {} broke while it was cut", frontend.id(), e);
+      log.trace("A connection through {} failed while it was being closed", frontend.id(), e);
       abort();
     }
   }
@@ -388,7 +393,10 @@ final class ProxySession {
       log.trace("A connection through {} broke", frontend.id(), e);
       abort();
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.warn("A connection through {} had to be cut", frontend.id(), e);
+      log.warn(
+          "A connection through frontend {} was reset because of an unexpected error",
+          frontend.id(),
+          e);
       abort();
     }
   }

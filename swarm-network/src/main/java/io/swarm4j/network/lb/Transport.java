@@ -24,14 +24,16 @@ interface Transport {
   static Transport best() {
     if (!NativeAccess.isGranted()) {
       LoggerFactory.getLogger(Transport.class)
-          .debug("No native epoll without --enable-native-access, the JDK's selector serves");
+          .debug("Using the JDK's selector, because native epoll requires --enable-native-access");
       return new NioTransport();
     }
     if (Epoll.isAvailable()) {
       return new EpollTransport();
     }
     LoggerFactory.getLogger(Transport.class)
-        .debug("No native epoll, the JDK's selector serves", Epoll.unavailabilityCause());
+        .debug(
+            "Using the JDK's selector, because native epoll is not available",
+            Epoll.unavailabilityCause());
     return new NioTransport();
   }
 

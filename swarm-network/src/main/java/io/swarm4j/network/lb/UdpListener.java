@@ -64,7 +64,8 @@ final class UdpListener implements BoundSocket, Watcher {
           try {
             watch.begin(loop, Watch.READ);
           } catch (IOException e) {
-            throw new UnavailableException("cannot take datagrams: the balancer shuts down", e);
+            throw new UnavailableException(
+                "cannot receive datagrams because the balancer is shutting down", e);
           }
           loop.datagramListeners().add(this);
         },
@@ -192,7 +193,7 @@ final class UdpListener implements BoundSocket, Watcher {
       sweepLater();
       return flow;
     } catch (IOException e) {
-      log.debug("No flow to {}: {}", target.backend(), e.toString());
+      log.debug("Cannot open a UDP flow to {}: {}", target.backend(), e.toString());
       return null;
     }
   }

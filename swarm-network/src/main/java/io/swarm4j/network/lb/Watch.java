@@ -41,7 +41,7 @@ abstract class Watch implements IoHandle {
     // On the loop's own thread, the registration is complete when the call returns.
     var registered = loop.register(this);
     if (!registered.isSuccess()) {
-      throw new IOException("the loop shuts down", registered.cause());
+      throw new IOException("the event loop is shutting down", registered.cause());
     }
     registration = registered.getNow();
     want(ops);

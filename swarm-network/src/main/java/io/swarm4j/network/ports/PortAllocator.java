@@ -208,7 +208,7 @@ public final class PortAllocator {
   private Space space(Protocol protocol) {
     Space space = spaces.get(protocol);
     if (space == null) {
-      throw new AssertionError("every protocol has its ports: " + protocol);
+      throw new AssertionError("there is no port table for protocol " + protocol);
     }
     return space;
   }

@@ -72,7 +72,9 @@ public final class PortConflicts {
    */
   public static String text(int port, String scope, @Nullable Service holder, PublishMode mode) {
     if (holder == null || !(scope.isEmpty() || scope.equals(holder.scope()))) {
-      return "port '" + port + "' is not available; leave the port out to get a free one";
+      return "port '"
+          + port
+          + "' is not available; omit the published port to have a free port assigned";
     }
     return text(port, scope.isEmpty() ? holder.qualifiedName() : holder.name(), holder.id(), mode);
   }

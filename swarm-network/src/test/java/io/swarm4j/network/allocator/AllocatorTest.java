@@ -322,8 +322,8 @@ class AllocatorTest {
         .isEqualTo(
             new Reason.Allocation(
                 "address",
-                "pool 10.0.9.0/29 of network 'x' is used up: 5 of 5 addresses are held;"
-                    + " remove tasks or give the network a further pool"));
+                "address pool 10.0.9.0/29 of network 'x' is exhausted: 5 of 5 addresses are in use;"
+                    + " remove tasks, or add another address pool to the network"));
     assertThat(tasks.get(4).status().err()).isEqualTo(reason(tasks.get(4)));
 
     swarm.reach(tasks.get(1), TaskState.FAILED);
@@ -423,7 +423,8 @@ class AllocatorTest {
     swarm.service(spec("a", "first"));
     Task waiting = swarm.task(swarm.service(spec("b", "second")), 1);
     assertThat(reason(waiting))
-        .startsWith("no /24 is free in the address pools [10.9.0.0/24] for network 'second'");
+        .startsWith(
+            "no /24 subnet is free in the address pools [10.9.0.0/24] for network 'second'");
 
     swarm.cluster(narrow.withAddressPools(List.of(Subnet.parse("10.8.0.0/15"))));
     assertThat(addresses(swarm.now(waiting))).containsExactly("10.8.0.3");
@@ -595,7 +596,9 @@ class AllocatorTest {
         });
 
     assertThat(broken.followed())
-        .anyMatch(defect -> defect.matches("address 10.0.9.3 .* is not one of that network's"));
+        .anyMatch(
+            defect ->
+                defect.matches("address 10.0.9.3 .* is not a usable address of that network"));
   }
 
   @Test

@@ -55,9 +55,9 @@ final class DroppedQueries {
         .map(
             bridge ->
                 new Difference(
-                    "the host's firewall, for the name server on " + bridge,
-                    "a rule that accepts input from s4jb* to port 53, UDP and TCP,",
-                    "one that drops it"))
+                    "the host's firewall for DNS queries from bridge " + bridge,
+                    "a rule that accepts input from s4jb* to port 53 over UDP and TCP",
+                    "a rule that drops the queries"))
         .toList();
   }
 

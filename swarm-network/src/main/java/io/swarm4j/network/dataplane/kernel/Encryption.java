@@ -77,7 +77,8 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
             Integer.compareUnsigned(spi, LOWEST_SPI) < 0 ? spi + LOWEST_SPI : spi,
             HexFormat.of().formatHex(derived, 0, MATERIAL_BYTES));
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("every Java has HmacSHA256", e);
+        throw new IllegalStateException(
+            "HmacSHA256 is not available, although every JVM must provide it", e);
       }
     }
 

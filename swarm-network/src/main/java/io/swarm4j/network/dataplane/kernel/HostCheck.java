@@ -55,10 +55,10 @@ final class HostCheck {
       throw new KernelException(
           "the kernel's data plane needs nftables "
               + OLDEST_NFTABLES
-              + " or later, and a kernel with NAT for it. This host has "
+              + " or later, and a kernel that supports NAT in nftables. This host has "
               + version
-              + ", and refuses the table; upgrade the package nftables or the kernel, or use the"
-              + " user-space data plane: "
+              + " and rejects the swarm's nftables rules; upgrade the nftables package or the"
+              + " kernel, or use the user-space data plane: "
               + refused.getMessage(),
           refused);
     }

@@ -181,7 +181,8 @@ final class HostDevices {
       throw new KernelException(
           "this host does not have the node's address "
               + node
-              + ", and no route by which that could be translated; restart the node with an address of its host in the setting advertise or data-path-addr");
+              + ", and has no route through which NAT could translate that address; set advertise"
+              + " or data-path-addr to an address of the host, and restart the node");
     }
     String link = host.run("ip", "-o", "link", "show", "dev", words[1]);
     int outer = Integer.parseInt(after(link.split("\\s+"), "mtu", Integer.toString(DEFAULT_MTU)));

@@ -50,7 +50,9 @@ final class HostFirewall {
         .forEach(
             (program, table) -> {
               if (!table.forwarding().isEmpty()) {
-                String wanted = "rules for s4jb+ after those of DOCKER-USER and FORWARD";
+                String wanted =
+                    "rules that accept the traffic of the s4jb+ bridges, placed after the rules of"
+                        + " DOCKER-USER and FORWARD";
                 found.add(new Difference(program + ", chain " + FilterTable.FORWARD, wanted, ""));
               }
             });
@@ -71,7 +73,7 @@ final class HostFirewall {
       try {
         tables.put(program, FilterTable.parse(host.run(program, "-w", "-S")));
       } catch (KernelException absent) {
-        log.trace("{} has no rules to list", program, absent);
+        log.trace("cannot list the rules of {}", program, absent);
       }
     }
     return tables;
@@ -113,7 +115,7 @@ final class HostFirewall {
       host.commands().run(host.namespace().command(program + "-restore", "-w", "-n"), input);
       return true;
     } catch (KernelException refused) {
-      log.debug("{} does not take the node's rules", program, refused);
+      log.debug("{} rejected the node's firewall rules", program, refused);
       return false;
     }
   }

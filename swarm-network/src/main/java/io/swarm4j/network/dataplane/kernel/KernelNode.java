@@ -210,7 +210,12 @@ public final class KernelNode {
       retryLater();
       apply();
     } else {
-      log.warn("node {} could not put revision {} in force", node, config.revision(), failure);
+      log.warn(
+          "node {} could not apply the network configuration of revision {} to the kernel, and will"
+              + " retry",
+          node,
+          config.revision(),
+          failure);
       dirty = true;
       loop.schedule(RETRY, this::apply);
     }
@@ -385,7 +390,8 @@ public final class KernelNode {
       }
       return true;
     } catch (KernelException gone) {
-      log.debug("the first queries of task={} do not reach the node yet", task, gone);
+      log.debug(
+          "cannot yet redirect the DNS queries of task={} to the node's name server", task, gone);
       return false;
     }
   }

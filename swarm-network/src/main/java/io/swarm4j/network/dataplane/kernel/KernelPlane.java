@@ -51,8 +51,8 @@ public final class KernelPlane implements AutoCloseable {
   private @Nullable KernelConfig inForce;
   private boolean certain;
   private boolean watchingSessions;
-  private volatile String noEncryption = "it is not known yet";
-  private volatile String noIpv6 = "it is not known yet";
+  private volatile String noEncryption = "the check has not finished yet";
+  private volatile String noIpv6 = "the check has not finished yet";
   private volatile boolean closed;
 
   private KernelPlane(Builder builder) {
@@ -347,7 +347,7 @@ public final class KernelPlane implements AutoCloseable {
           try {
             result.complete(work.get());
           } catch (RuntimeException e) {
-            log.debug("The kernel did not do as asked", e);
+            log.debug("An operation of the kernel's data plane failed", e);
             result.completeExceptionally(e);
           }
         });
@@ -366,9 +366,9 @@ public final class KernelPlane implements AutoCloseable {
               Fault.Code.UNSUPPORTED,
               "encrypted",
               "true",
-              "false, or a kernel with ESP and AES-GCM on every node: "
+              "false, or a kernel with ESP and AES-GCM on every node; result of the kernel check: "
                   + noEncryption
-                  + "; else encrypt the network between the nodes"));
+                  + "; alternatively, encrypt the underlying network between the nodes"));
     }
     MtuOption.fault(spec).ifPresent(faults::add);
     long v4 = spec.pools().stream().filter(pool -> pool.subnet().address().isV4()).count();
@@ -379,9 +379,9 @@ public final class KernelPlane implements AutoCloseable {
               Fault.Code.UNSUPPORTED,
               "pools",
               spec.pools().stream().map(IpPool::subnet).toList().toString(),
-              "one pool of IPv4, and with ipv6 one of IPv6: a bridge network of a Docker Engine"
-                  + " has one subnet of each, so choose one that is large enough, or several"
-                  + " networks"));
+              "at most one IPv4 pool and, if ipv6 is enabled, one IPv6 pool, because a bridge"
+                  + " network of a Docker Engine has only one subnet of each address family; choose"
+                  + " a subnet that is large enough, or use several networks"));
     }
     if (v6 > 0 && !spec.ipv6()) {
       faults.add(
@@ -389,7 +389,8 @@ public final class KernelPlane implements AutoCloseable {
               Fault.Code.UNSUPPORTED,
               "ipv6",
               "false",
-              "true from the beginning of a network that has a pool of IPv6"));
+              "true, because the network has an IPv6 pool; enable ipv6 when you create the"
+                  + " network"));
     }
     if (spec.ipv6() && !noIpv6.isEmpty()) {
       faults.add(
@@ -397,7 +398,9 @@ public final class KernelPlane implements AutoCloseable {
               Fault.Code.UNSUPPORTED,
               "ipv6",
               "true",
-              "false, or a kernel with IPv6 and nftables for it on every node: " + noIpv6));
+              "false, or a kernel that supports IPv6 and nftables for IPv6 on every node; result of"
+                  + " the kernel check: "
+                  + noIpv6));
     }
     return faults;
   }
@@ -484,7 +487,11 @@ public final class KernelPlane implements AutoCloseable {
       this.node = node;
       this.loop = loop;
       Check.of("KernelPlane")
-          .that(node.isV4(), "node", node, "an IPv4 address: overlays run over IPv4")
+          .that(
+              node.isV4(),
+              "node",
+              node,
+              "an IPv4 address, because overlay traffic between nodes uses IPv4")
           .orThrow();
     }
 

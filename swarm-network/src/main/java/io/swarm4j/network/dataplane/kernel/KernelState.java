@@ -97,11 +97,19 @@ final class KernelState {
       removeIpv6();
     }
     routing.put(config.overlays());
-    tryToAdd(FlowTimeouts.inHost(), "half-closed connections get no answer after a minute");
-    tryToAdd(DroppedQueries.create(), "a firewall that drops queries for names goes unnoticed");
+    tryToAdd(
+        FlowTimeouts.inHost(),
+        "cannot set the timeouts of connection tracking, so half-closed connections will be dropped"
+            + " after a minute of silence");
+    tryToAdd(
+        DroppedQueries.create(),
+        "cannot add the nftables rules that monitor DNS queries, so the doctor will not detect a"
+            + " firewall that drops them");
     if (probes != 0) {
       tryToAdd(
-          ProbeChain.create(port(config), probes), "this node seems unreachable to the doctor");
+          ProbeChain.create(port(config), probes),
+          "cannot add the nftables rule that receives probes of the data path, so the doctor will"
+              + " report this node as unreachable");
     }
     followFlows(NatTable.ofHost(config));
     firewall.open();
@@ -202,7 +210,9 @@ final class KernelState {
     } catch (KernelException unsupported) {
       movesFlows = false;
       log.warn(
-          "flows of datagrams will stay with tasks that are gone: {}", unsupported.getMessage());
+          "cannot add the nftables rules that move UDP flows, so existing flows will keep going to"
+              + " tasks that have stopped: {}",
+          unsupported.getMessage());
     }
   }
 

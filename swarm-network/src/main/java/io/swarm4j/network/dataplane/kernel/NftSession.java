@@ -87,7 +87,10 @@ final class NftSession implements NftChanges {
       try {
         process.ask(MARK, MARKED, patience);
       } catch (IOException e) {
-        log.debug("each change starts an nft of its own: {}", e.getMessage());
+        log.debug(
+            "the interactive mode of nft is not available, so each change will start a new nft"
+                + " process: {}",
+            e.getMessage());
         interactive = false;
         close();
       }

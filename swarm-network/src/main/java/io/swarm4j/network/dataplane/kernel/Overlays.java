@@ -133,7 +133,10 @@ final class Overlays {
         .map(IpPool::subnet)
         .filter(each -> each.contains(own))
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException(own + " is not of " + network.name()));
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "address " + own + " is not in a subnet of network " + network.name()));
   }
 
   /**

@@ -109,7 +109,7 @@ final class PortReservations implements AutoCloseable {
       }
       return socket;
     } catch (IOException taken) {
-      log.debug("port={} is not reserved at {}", port.port(), at, taken);
+      log.debug("cannot reserve port={} at {}", port.port(), at, taken);
       release(socket);
       return null;
     }

@@ -21,7 +21,11 @@ final class ProcessCommands implements CommandRunner {
       Subprocess.Result result = process.finish(input, patience);
       if (result.exitCode() != 0) {
         throw new KernelException(
-            text(command) + " failed with " + result.exitCode() + ": " + shorten(result.output()));
+            text(command)
+                + " failed with exit code "
+                + result.exitCode()
+                + ": "
+                + shorten(result.output()));
       }
       return result.output();
     } catch (IOException e) {
@@ -40,7 +44,8 @@ final class ProcessCommands implements CommandRunner {
     try {
       return Subprocess.start(builder);
     } catch (IOException e) {
-      throw new KernelException("cannot run " + text(command) + ": install it, and run as root", e);
+      throw new KernelException(
+          "cannot run " + text(command) + "; install the program, and run the node as root", e);
     }
   }
 

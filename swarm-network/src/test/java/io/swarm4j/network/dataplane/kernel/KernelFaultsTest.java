@@ -191,7 +191,7 @@ class KernelFaultsTest {
         .contains("ipv6", "can't cd to /proc/sys/net/ipv6");
     assertThat(without.unsupported(network(false, "10.0.9.0/24"))).isEmpty();
     assertThat(with.unsupported(network(false, "10.0.9.0/24", "fd00::/64")).toString())
-        .contains("true from the beginning");
+        .contains("enable ipv6 when you create the network");
     assertThat(with.unsupported(network(true, "10.0.9.0/24", "10.0.10.0/24", "fd00::/64")))
         .singleElement()
         .asString()
@@ -232,6 +232,6 @@ class KernelFaultsTest {
             () -> new ProcessCommands(Duration.ofSeconds(5)).run(List.of("no-such-nft"), ""))
         .isInstanceOf(KernelException.class)
         .hasMessageContaining("no-such-nft")
-        .hasMessageContaining("install it, and run as root");
+        .hasMessageContaining("install the program, and run the node as root");
   }
 }
