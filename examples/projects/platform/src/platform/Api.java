@@ -47,9 +47,11 @@ record Api(Platform platform) implements HttpHandler {
     Matcher path = PATH.matcher(http.getRequestURI().getPath());
     String token = http.getRequestHeaders().getFirst("Authorization");
     if (!path.matches()) {
-      throw new NotFoundException("the paths are /TENANT and /TENANT/APP, each name as " + NAME);
+      throw new NotFoundException(
+          "unknown path; use /TENANT or /TENANT/APP, where each name matches " + NAME);
     } else if (token == null || !token.matches("Bearer \\S{16,}")) {
-      throw new PermissionDeniedException("send Authorization: Bearer and 16 or more characters");
+      throw new PermissionDeniedException(
+          "the token is missing or too short; send the header 'Authorization: Bearer TOKEN' with a token of at least 16 characters");
     }
     String tenant = path.group(1);
     String app = path.group(2);
@@ -60,7 +62,10 @@ record Api(Platform platform) implements HttpHandler {
       platform.signUp(tenant, caller);
     }
     if (!platform.tenants.get(tenant).equals(caller)) {
-      throw new PermissionDeniedException("the name " + tenant + " belongs to another token");
+      throw new PermissionDeniedException(
+          "tenant "
+              + tenant
+              + " signed up with a different token; send that token, or choose another name");
     }
     switch (route + Objects.toString(path.group(3), "")) {
       case "PUT tenant", "GET tenant" -> {

@@ -42,7 +42,8 @@ public final class Main {
     api.createContext("/", new Api(platform));
     api.setExecutor(Executors.newFixedThreadPool(16));
     api.start();
-    System.out.println("the API is at port " + args[3] + ", and the apps at port " + args[4]);
+    System.out.println(
+        "the API listens on port " + args[3] + ", and the apps are served on port " + args[4]);
     new Router(platform).serve(new ServerSocket(Integer.parseInt(args[4]), 0, local));
   }
 }

@@ -30,7 +30,7 @@ final class Platform {
   record Release(String image, String migration, int replicas) {
     Release {
       if (image == null || replicas < 1) {
-        throw new IllegalArgumentException("give an image, and 1 or more replicas");
+        throw new IllegalArgumentException("a release needs an image and at least 1 replica");
       }
     }
   }

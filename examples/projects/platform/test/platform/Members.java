@@ -192,7 +192,7 @@ final class Members implements AutoCloseable {
       }
       Thread.sleep(100);
     }
-    throw new AssertionError("waited in vain for " + what + "; last seen: " + last + logs());
+    throw new AssertionError("timed out waiting for " + what + "; last seen: " + last + logs());
   }
 
   private String logs() {

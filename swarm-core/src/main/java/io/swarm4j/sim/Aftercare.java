@@ -65,7 +65,11 @@ final class Aftercare {
     List<String> problems = new ArrayList<>(Settled.problems(cluster));
     for (Service service : cluster.view().services()) {
       if (waits(cluster, service)) {
-        problems.add("service " + service.name() + " still waits: " + service.updateStatus());
+        problems.add(
+            "service "
+                + service.name()
+                + " is still paused or cannot keep its tasks running; its update status is "
+                + service.updateStatus());
       }
     }
     return problems;

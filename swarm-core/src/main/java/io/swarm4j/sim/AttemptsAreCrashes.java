@@ -105,11 +105,11 @@ final class AttemptsAreCrashes implements Invariant {
       breach.accept(
           "slot "
               + state.nameOf(last)
-              + " was given up after "
+              + " was no longer restarted after "
               + crashes
               + " crashes, the last task is "
               + last.state()
-              + ", and the policy is "
+              + ", and the restart policy is "
               + policy);
     }
   }

@@ -96,9 +96,9 @@ final class CapacityIsKept implements Invariant {
             count
                 + " tasks of service "
                 + spec.name()
-                + " on node "
+                + " are on node "
                 + node.hostname()
-                + ", which allows "
+                + ", but the limit for each node is "
                 + limit);
       }
     }

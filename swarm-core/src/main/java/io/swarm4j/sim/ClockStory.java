@@ -29,7 +29,7 @@ final class ClockStory extends Story {
   static Scenario during(Scenario story) {
     return new Scenario(
         "clocks",
-        story.description() + ", and every wall clock steps both ways",
+        story.description() + ", and the wall clocks of the machines jump forward and back",
         story.swarm(),
         (plan, chance) -> {
           story.author().accept(plan, chance);

@@ -109,18 +109,18 @@ final class ConvergenceInvariants {
     SimulatedMachine machine = machineOf(task);
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     if (node == null || OutdatedTasks.isOutdated(view, service, task)) {
-      return " has no node, or an old spec";
+      return " has no node or has an outdated spec";
     } else if (machine == null) {
       return "";
     } else if (machine.runtime.isSilent(task.id())) {
-      return " does not listen";
+      return " does not listen on its ports";
     } else if (machine.runtime.isRunning(task.id())) {
       return "";
     } else if (node.status().state() != NodeState.READY) {
       return " does not run on " + machine.name + ", which is " + node.status().state();
     }
     return machine.registered && !machine.runtime.has(task.id())
-        ? " is of a previous incarnation of " + machine.name
+        ? " was lost in a restart of " + machine.name
         : "";
   }
 
@@ -181,7 +181,13 @@ final class ConvergenceInvariants {
             && takeover.startsFirst()
             && next.generation() > old.generation()
             && isSilent(next)) {
-          breach.accept(HANDOVER, "task " + old.id() + " ends before " + next.id() + " listens");
+          breach.accept(
+              HANDOVER,
+              "task "
+                  + old.id()
+                  + " is stopped before its replacement "
+                  + next.id()
+                  + " listens on its ports");
         }
       }
     } else if (why instanceof Reason.ConstraintViolated
@@ -190,7 +196,8 @@ final class ConvergenceInvariants {
             != MovePolicy.OnPlacementChange.AT_ONCE
         && others.stream().noneMatch(task -> task.state() == TaskState.RUNNING)
         && others.stream().anyMatch(task -> task.generation() == view.revision() && isNew(task))) {
-      breach.accept(HANDOVER, "task " + old.id() + " ends as its successors are only created");
+      breach.accept(
+          HANDOVER, "task " + old.id() + " is stopped before any of its replacements runs");
     }
   }
 

@@ -90,14 +90,25 @@ final class DeclaredWorkerInvariants {
     }
     JobRun known = runs.put(due, run);
     if (known != null && known.iteration() != run.iteration()) {
-      breach(EACH_RUN_ONCE, "runs " + known.iteration() + " and " + run.iteration() + " of " + due);
+      breach(
+          EACH_RUN_ONCE,
+          "runs "
+              + known.iteration()
+              + " and "
+              + run.iteration()
+              + " were both started for "
+              + due);
     }
     if (!run.isActive() && run.state() != JobRun.State.COMPLETED) {
-      breach(EACH_RUN_ONCE, "the run of " + due + " is " + run.state() + ": " + run.message());
+      breach(
+          EACH_RUN_ONCE,
+          "the run that was due at " + due + " is " + run.state() + ": " + run.message());
     }
     Instant before = runs.lowerKey(due);
     if (before != null && !before.plus(SimulatedApplication.JOB_PERIOD).equals(due)) {
-      breach(EACH_RUN_ONCE, "there is no run between those of " + before + " and " + due);
+      breach(
+          EACH_RUN_ONCE,
+          "a run is missing between the runs that were due at " + before + " and " + due);
     }
   }
 
@@ -116,7 +127,8 @@ final class DeclaredWorkerInvariants {
     }
     Holder other = working(task).get(holder.resource());
     if (other != null) {
-      breach(ONE_HOLDER, holder + " starts on " + machine + " beside " + other);
+      breach(
+          ONE_HOLDER, holder + " starts on " + machine + " while " + other + " is still running");
     }
   }
 
@@ -140,7 +152,7 @@ final class DeclaredWorkerInvariants {
         Holder holder = task.equals(except) ? null : holders.get(task);
         Holder other = holder == null ? null : found.put(holder.resource(), holder);
         if (other != null) {
-          breach(ONE_HOLDER, holder + " runs on " + machine + " beside " + other);
+          breach(ONE_HOLDER, holder + " runs on " + machine + " at the same time as " + other);
         }
       }
     }
@@ -168,7 +180,13 @@ final class DeclaredWorkerInvariants {
       if (filled < mode.replicas() - 1 || (filled < mode.replicas() && !isMoving(service))) {
         breach(
             "no shard stays without a worker",
-            service.name() + " has " + filled + " of " + mode.replicas() + " at work");
+            "service "
+                + service.name()
+                + " has only "
+                + filled
+                + " of "
+                + mode.replicas()
+                + " tasks running");
       }
     }
   }
@@ -204,11 +222,11 @@ final class DeclaredWorkerInvariants {
     if (cluster.options().parts() instanceof SimulatedApplication) {
       Instant recent = cluster.time().now().minus(SimulatedApplication.JOB_PERIOD.multipliedBy(2));
       if (runs.isEmpty() || runs.lastKey().isBefore(recent)) {
-        found.add("the schedule is behind");
+        found.add("the scheduled job has had no run in the last two periods");
       }
       runs.headMap(recent).values().stream()
           .filter(JobRun::isActive)
-          .forEach(run -> found.add("the run of " + run.due() + " has not ended"));
+          .forEach(run -> found.add("the run that was due at " + run.due() + " has not finished"));
     }
     return found;
   }

@@ -68,7 +68,7 @@ final class EveryTaskHasAReason implements Invariant {
                 + task.state()
                 + " since "
                 + oldest.getValue()
-                + " and says nothing but "
+                + " with no more specific reason than "
                 + task.status().reason());
       }
     }
@@ -81,7 +81,7 @@ final class EveryTaskHasAReason implements Invariant {
 
   private static void checkTask(Task task, Consumer<String> breach) {
     if (task.state() != TaskState.RUNNING && task.status().reason() == null) {
-      breach.accept("task " + task.id() + " is silent: " + task.status());
+      breach.accept("task " + task.id() + " is not running and gives no reason: " + task.status());
     }
   }
 }

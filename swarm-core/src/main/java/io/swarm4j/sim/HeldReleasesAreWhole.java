@@ -153,14 +153,19 @@ final class HeldReleasesAreWhole implements Invariant {
     String name = commit.after().nameOf(task);
     if (before == null && task.isDesiredAlive() && task.specVersion() != hold.stableVersion()) {
       breach.accept(
-          "task " + name + " is made with version " + task.specVersion() + " during a hold");
+          "task "
+              + name
+              + " was created with spec version "
+              + task.specVersion()
+              + " instead of the stable version while a release is held");
     } else if (before != null
         && before.isDesiredAlive()
         && Updater.REPLACED.equals(task.status().reason())
         && task.specVersion() == hold.stableVersion()
         && commit.after().tasksIn(service.id(), task.slot()).stream()
             .noneMatch(Task::isDesiredAlive)) {
-      breach.accept("task " + name + " of the stable release is replaced during a hold");
+      breach.accept(
+          "task " + name + " of the stable release was replaced while the new release is held");
     }
   }
 
@@ -176,7 +181,8 @@ final class HeldReleasesAreWhole implements Invariant {
         if (task.isDesiredAlive()
             && task.specVersion() >= hold.version()
             && !service.isCanary(task)) {
-          breach.accept("task " + state.nameOf(task) + " runs a release that is held");
+          breach.accept(
+              "task " + state.nameOf(task) + " runs a held release outside the canary slots");
         }
       }
     }

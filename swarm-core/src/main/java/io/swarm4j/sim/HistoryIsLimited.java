@@ -129,7 +129,7 @@ final class HistoryIsLimited implements Invariant {
             + slot.key()
             + " of service "
             + slot.service()
-            + " keeps "
+            + " keeps more terminated tasks than it should: "
             + state.tasksIn(slot.service(), slot.key()).stream()
                 .map(task -> task.id() + " " + task.state() + "/" + task.desiredState())
                 .toList());

@@ -55,7 +55,10 @@ public final class Invariants {
 
       @Override
       public void lost(long revision) {
-        breach.accept("changes after revision " + revision + " came too fast to be checked");
+        breach.accept(
+            "changes after revision "
+                + revision
+                + " were not checked, because the watcher fell behind");
       }
     };
   }

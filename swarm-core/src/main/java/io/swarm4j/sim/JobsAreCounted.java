@@ -68,7 +68,11 @@ final class JobsAreCounted implements Invariant {
     for (Task other : before.tasksIn(fresh.serviceId(), fresh.slot())) {
       if (other.iteration() == fresh.iteration() && other.state() == TaskState.COMPLETE) {
         breach.accept(
-            "task " + fresh.id() + " runs " + before.nameOf(other) + " again, which is complete");
+            "task "
+                + fresh.id()
+                + " runs "
+                + before.nameOf(other)
+                + " again, although that slot has already completed");
       }
     }
   }
@@ -94,9 +98,9 @@ final class JobsAreCounted implements Invariant {
         breach.accept(
             "task "
                 + state.nameOf(task)
-                + " is active, and its run "
+                + " is still active, although its run "
                 + run.iteration()
-                + " is over");
+                + " has finished");
       }
       if (task.slot() instanceof SlotKey.Numbered slot
           && (slot.number() < run.firstSlot() || slot.number() - run.firstSlot() >= most)) {
@@ -107,10 +111,11 @@ final class JobsAreCounted implements Invariant {
                 + service.name()
                 + " has a task in slot "
                 + slot
-                + ", but it starts at "
+                + ", but the run starts at slot "
                 + run.firstSlot()
-                + " and completes "
-                + most);
+                + " and has only "
+                + most
+                + " slots");
       }
     }
   }
@@ -145,10 +150,12 @@ final class JobsAreCounted implements Invariant {
     }
     int keep = Math.max(policy.keepRuns(), allowed) + active.size();
     if (status.runs().size() > Math.max(keep, oldRuns)) {
-      breach.accept(service.name() + " keeps " + status.runs().size() + " runs of " + keep);
+      breach.accept(
+          service.name() + " keeps " + status.runs().size() + " runs, but may keep only " + keep);
     }
     if (old != null && status.iteration() < old.iteration()) {
-      breach.accept(service.name() + " counts its runs backwards, to " + status.iteration());
+      breach.accept(
+          "the run number of job " + service.name() + " decreased to " + status.iteration());
     }
     if (service.spec().mode() instanceof ReplicatedJob mode) {
       for (JobRun run : active) {
@@ -156,7 +163,12 @@ final class JobsAreCounted implements Invariant {
         long now = atATime(commit.after(), service, run);
         if (now > Math.max(mode.maxConcurrent(), before)) {
           breach.accept(
-              now + " tasks of run " + run.iteration() + " of " + service.name() + " at a time");
+              now
+                  + " tasks of run "
+                  + run.iteration()
+                  + " of "
+                  + service.name()
+                  + " are active at once, which exceeds maxConcurrent");
         }
       }
       for (JobRun run : status.runs()) {
@@ -195,7 +207,7 @@ final class JobsAreCounted implements Invariant {
               + run.iteration()
               + " of "
               + service.name()
-              + " is over with "
+              + " is marked as completed with only "
               + complete.size()
               + " of "
               + mode.totalCompletions()

@@ -38,7 +38,8 @@ final class MachineRoom {
 
   SimulatedMachine add(String name, NodeRole role) {
     if (has(name)) {
-      throw new IllegalArgumentException("there is a machine named " + name + " already");
+      throw new IllegalArgumentException(
+          "a machine named " + name + " already exists; choose another name");
     }
     addresses++;
     String address = "10.254." + (addresses >> 8) + "." + (addresses & 0xff);

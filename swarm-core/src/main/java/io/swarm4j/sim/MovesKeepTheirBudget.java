@@ -105,22 +105,27 @@ final class MovesKeepTheirBudget implements Invariant {
         || isOverdue(commit, node, successor, takeover)) {
       return;
     }
-    String what = "task " + state.nameOf(from) + " made way ";
+    String what = "task " + state.nameOf(from) + " was stopped for a move ";
     boolean needsItsAddress = successor.status().reason() instanceof Reason.Allocation;
     if (takeover.startsFirst() && !needsItsAddress) {
       if (!successor.status().isReady()) {
-        breach.accept(what + "before " + successor.id() + " did its work");
+        breach.accept(what + "before its successor " + successor.id() + " was ready");
       }
       return;
     }
     if (successor.state().isBefore(TaskState.READY) && !needsItsAddress) {
-      breach.accept(what + "before " + successor.id() + " was prepared");
+      breach.accept(what + "before its successor " + successor.id() + " was prepared");
     }
     int missing = missing(state, service);
     MovePolicy policy = MovePolicy.orDefault(service.spec().labels());
     int allowed = policy.maxMissing().of(wanted(service));
     if (missing > allowed && service.updateStatus() == null) {
-      breach.accept(what + "though " + missing + " are missing, and may be " + allowed);
+      breach.accept(
+          what
+              + "although "
+              + missing
+              + " replicas are missing and the move policy allows only "
+              + allowed);
     }
   }
 

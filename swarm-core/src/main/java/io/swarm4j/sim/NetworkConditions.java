@@ -38,7 +38,7 @@ public record NetworkConditions(
             mostLatency.compareTo(leastLatency) >= 0,
             "mostLatency",
             mostLatency,
-            "no less than the least latency")
+            "a duration no shorter than leastLatency")
         .that(loss >= 0 && loss <= 1, "loss", loss, "0 to 1")
         .that(duplication >= 0 && duplication <= 1, "duplication", duplication, "0 to 1")
         .that(reordering >= 0 && reordering <= 1, "reordering", reordering, "0 to 1")

@@ -46,7 +46,7 @@ final class PayloadsAreVersioned implements Invariant {
         }
         if (change.before() instanceof VersionedPayload before
             && !(before.data().equals(payload.data()) && before.which().equals(payload.which()))) {
-          breach.accept(before.which() + " was changed");
+          breach.accept("the content or identity of " + before.which() + " was changed");
         }
       }
     }
@@ -69,7 +69,8 @@ final class PayloadsAreVersioned implements Invariant {
               && service.spec().task().container().payloads().stream()
                   .anyMatch(each -> each.onChange() == ChangePolicy.RESTART && each.follows(news));
       if (restarts && before != null && before.specVersion() == service.specVersion()) {
-        breach.accept("service " + service.name() + " takes no notice of " + news);
+        breach.accept(
+            "service " + service.name() + " was not updated to restart its tasks with " + news);
       }
     }
   }
@@ -80,7 +81,7 @@ final class PayloadsAreVersioned implements Invariant {
           inPlace(after).stream()
               .noneMatch(each -> each.isVersionOf(old) && each.version() >= old.version());
       if (newer && inPlace(after).stream().anyMatch(old::isVersionOf)) {
-        breach.accept("task " + after.id() + " went from " + old + " to " + inPlace(after));
+        breach.accept("task " + after.id() + " went back from " + old + " to " + inPlace(after));
       }
     }
   }
@@ -100,7 +101,11 @@ final class PayloadsAreVersioned implements Invariant {
     Predicate<PayloadReference> gone =
         reference -> VersionedNames.payload(state.in(service.scope()), reference) == null;
     if (ServiceWrites.refersTo(service, gone)) {
-      breach.accept("service " + service.name() + " refers to what is gone, or may go back to it");
+      breach.accept(
+          "service "
+              + service.name()
+              + " refers to a deleted secret or config, in its current spec or in one that it can"
+              + " roll back to");
     }
   }
 
@@ -113,7 +118,8 @@ final class PayloadsAreVersioned implements Invariant {
     for (PayloadVersion version : inPlace) {
       if (wanted.stream()
           .noneMatch(reference -> mayMean(state.in(task.scope()), reference, version))) {
-        breach.accept("task " + task.id() + " has " + version + ", which it does not ask for");
+        breach.accept(
+            "task " + task.id() + " has " + version + ", which its spec does not refer to");
       }
     }
   }

@@ -130,11 +130,11 @@ final class QuotasAreKept implements Invariant {
               + scope
               + " with a quota of "
               + QuotaAmounts.text(resource, quota)
-              + " got "
+              + " was assigned the tasks "
               + placed.stream().map(after::nameOf).toList();
       boolean grew = ofSlots(all) > ofSlots(earlier);
       if (grew && ofSlots(all) > quota) {
-        return where + ", and its slots hold " + ofSlots(all);
+        return where + ", so its slots now use " + ofSlots(all);
       }
       boolean isOnlyReplacement =
           !grew
@@ -143,7 +143,7 @@ final class QuotasAreKept implements Invariant {
                   .map(task -> before.task(task.id()))
                   .allMatch(task -> task == null || task.isDesiredAlive());
       return total(all) > total(earlier) && total(all) - quota > quota && !isOnlyReplacement
-          ? where + ", and its tasks hold " + total(all)
+          ? where + ", so its tasks now use " + total(all)
           : "";
     }
 

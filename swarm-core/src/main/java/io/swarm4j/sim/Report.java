@@ -23,9 +23,9 @@ record Report(
     text.append("  seed:     ").append(seed).append('\n');
     text.append("  at:       ").append(violation.at()).append(" of virtual time\n");
     text.append("  story:    ").append(story.size()).append(" of ").append(allSteps);
-    text.append(" steps are needed\n");
+    text.append(" steps are needed to reproduce the violation\n");
     story.forEach(step -> text.append("    ").append(step).append('\n'));
-    text.append("  what happened last:\n");
+    text.append("  last lines of the trace:\n");
     violation.timeline().forEach(line -> text.append("    ").append(line).append('\n'));
     text.append("  replay:   examples/run simulate --scenario ").append(scenario.name());
     text.append(" --seed ").append(seed).append(" --seeds 1\n");

@@ -62,11 +62,11 @@ final class RollbacksLeadToWhatWorked implements Invariant {
       breach.accept(
           "service "
               + after.name()
-              + " went back from version "
+              + " was rolled back from version "
               + before.specVersion()
               + " to "
               + after.spec().task().container().image()
-              + ", which never worked");
+              + ", which was never rolled out completely");
     }
   }
 

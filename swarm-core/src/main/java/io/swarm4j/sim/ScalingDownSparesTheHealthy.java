@@ -65,7 +65,11 @@ final class ScalingDownSparesTheHealthy implements Invariant {
       Task broken = broken(state, id, slot);
       if (broken != null) {
         breach.accept(
-            "task " + state.nameOf(ended) + " had to end, and " + state.nameOf(broken) + " stays");
+            "the ready task "
+                + state.nameOf(ended)
+                + " was removed, but the crashing task "
+                + state.nameOf(broken)
+                + " was kept");
       }
     }
   }

@@ -234,7 +234,7 @@ public final class Scenarios {
   public static Scenario flappingNode() {
     return new Scenario(
         "flapping-node",
-        "a worker that comes and goes all the time, in several ways",
+        "one worker repeatedly loses power, is killed or is disconnected",
         realistic(),
         (plan, chance) -> {
           plan.at(seconds(0), "create web", c -> Users.create(c, web(5, update(chance.fork()))));
@@ -268,7 +268,7 @@ public final class Scenarios {
   public static Scenario rescheduleStorm() {
     return new Scenario(
         "reschedule-storm",
-        "most workers are lost at once, and those left have too little room",
+        "most workers are lost at once, and the remaining nodes lack capacity",
         swarm -> realistic().apply(swarm).nodeResources(Resources.of(4, 4L << 30)),
         (plan, chance) -> {
           for (int i = 0; i < 6; i++) {
@@ -299,7 +299,7 @@ public final class Scenarios {
   public static Scenario addressExhaustion() {
     return new Scenario(
         "address-exhaustion",
-        "services that want more addresses and ports than there are",
+        "services need more addresses than their network has",
         swarm -> realistic().apply(swarm).cluster(ClusterSpec.DEFAULT.withSubnetPrefix(28)),
         (plan, chance) -> {
           plan.at(seconds(0), "create network", Scenarios::smallNetwork);
@@ -338,7 +338,7 @@ public final class Scenarios {
   public static Scenario roleChanges() {
     return new Scenario(
         "role-changes",
-        "workers are promoted and managers demoted while leaders are lost and lines are cut",
+        "workers are promoted and managers demoted while leaders are lost and connections are cut",
         realistic(),
         (plan, chance) -> {
           plan.at(seconds(0), "create web", c -> Users.create(c, web(6, update(chance.fork()))));
@@ -373,7 +373,7 @@ public final class Scenarios {
   public static Scenario anything() {
     return new Scenario(
         "anything",
-        "users and faults do whatever they may, all at once",
+        "random user requests and random faults, all at once",
         realistic(),
         (plan, chance) -> {
           Duration at = seconds(0);
@@ -391,7 +391,7 @@ public final class Scenarios {
   public static Scenario workloads() {
     return new Scenario(
         "workloads",
-        "jobs, secrets and configs beside services, while users and faults do whatever they may",
+        "services, jobs, secrets and configs under random user requests and random faults",
         swarm -> WorkloadStory.images(realistic().apply(swarm)),
         (plan, chance) -> new WorkloadStory(plan, chance, UnaryOperator.identity()).write());
   }
@@ -415,7 +415,7 @@ public final class Scenarios {
   public static Scenario operations() {
     return new Scenario(
         "operations",
-        "releases good and bad, scaling, rollbacks, drains and removals, one during the other",
+        "working and failing releases, scaling, rollbacks, drains and removals overlap",
         swarm -> OperationsStory.images(realistic().apply(swarm)),
         (plan, chance) -> new OperationsStory(plan, chance).write());
   }
@@ -436,7 +436,8 @@ public final class Scenarios {
   static Scenario tenants() {
     return new Scenario(
         "tenants",
-        "tenants deploy, release and run jobs beyond their quotas, while leaders and nodes are lost",
+        "tenants deploy, release and run jobs beyond their quotas, while leaders and nodes are"
+            + " lost",
         swarm -> ReleasesStory.images(realistic().apply(swarm)),
         (plan, chance) -> new TenantsStory(plan, chance).write());
   }

@@ -29,7 +29,7 @@ final class Settled {
       problems.addAll(members.problems());
     }
     if (cluster.leader() == null) {
-      problems.add("no manager leads");
+      problems.add("there is no leader");
       return problems;
     }
     View view = cluster.view();
@@ -39,7 +39,7 @@ final class Settled {
         problems.add("node " + machine + " is " + (node == null ? "gone" : node.status()));
       } else if (node.spec().role() != node.role()
           || (node.role() == NodeRole.MANAGER) != cluster.isManager(machine)) {
-        problems.add("node " + machine + " shall be a " + node.spec().role());
+        problems.add("node " + machine + " has not yet become a " + node.spec().role());
       }
     }
     cluster
@@ -52,7 +52,7 @@ final class Settled {
             });
     Rebalancing rebalancing = view.cluster().rebalancing();
     if (rebalancing != null && rebalancing.isUnderWay() && !waitsForARollout(rebalancing)) {
-      problems.add("the rebalancing continues: " + rebalancing);
+      problems.add("the rebalancing has not finished: " + rebalancing);
     }
     Instant now = cluster.time().now();
     view.services()
@@ -78,12 +78,13 @@ final class Settled {
       SimulatedRuntime runtime = cluster.runtime(machine);
       Set<TaskId> running = new HashSet<>(runtime.runningTasks());
       if (!running.equals(expected)) {
-        problems.add(machine + " runs " + running + ", and the state says " + expected);
+        problems.add(machine + " runs " + running + ", but the committed state lists " + expected);
       }
       Set<TaskId> left = new HashSet<>(runtime.tasks());
       left.removeAll(known);
       if (!left.isEmpty()) {
-        problems.add(machine + " still has " + left + ", of which the state knows nothing");
+        problems.add(
+            machine + " still has " + left + ", which the committed state does not assign to it");
       }
     }
   }

@@ -57,7 +57,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
     for (Task task : tasks()) {
       if (!task.isDesiredAlive() && !task.state().isTerminal()) {
-        report("wants task " + task.id() + " to end, which is " + task.status());
+        report("has task " + task.id() + ", which should have stopped but is " + task.status());
       }
     }
     if (service.spec().mode().isJob()) {
@@ -84,11 +84,11 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   private void checkJob() {
     JobStatus status = service.job();
     if (status == null) {
-      report("has not begun");
+      report("has no job status yet");
       return;
     }
     if (!status.waiting().isEmpty()) {
-      report("has yet to make up for " + status.waiting());
+      report("has not yet started the missed runs " + status.waiting());
     }
     for (JobRun run : status.active()) {
       boolean waits =
@@ -110,7 +110,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
             || status.state() == UpdateStatus.State.ROLLBACK_STARTED)
         && !waitsForRoom(status)
         && !waitsForAService()) {
-      report("is " + status);
+      report("has not finished its roll-out: " + status);
     }
   }
 
@@ -250,7 +250,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       if (filled.size() != replicated.replicas()) {
-        report("has tasks in " + filled.size() + " slots of " + replicated.replicas());
+        report("has tasks in " + filled.size() + " slots instead of " + replicated.replicas());
       }
       return;
     }
@@ -261,7 +261,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       }
     }
     if (!filled.equals(wanted)) {
-      report("has tasks on " + filled + ", and shall be on " + wanted);
+      report("has tasks on " + filled + ", but should have tasks on " + wanted);
     }
   }
 

@@ -283,7 +283,10 @@ public final class SimulatedCluster implements AutoCloseable {
         .map(machine -> machine.manager)
         .filter(Objects::nonNull)
         .findFirst()
-        .orElseThrow(() -> new UnavailableException("no manager of the simulated swarm runs"));
+        .orElseThrow(
+            () ->
+                new UnavailableException(
+                    "no manager of the simulated swarm is running; power one on first"));
   }
 
   /**
@@ -365,7 +368,8 @@ public final class SimulatedCluster implements AutoCloseable {
     CompletableFuture<T> future = stage.toCompletableFuture();
     time.runUntil(future::isDone, START_LIMIT);
     if (!future.isDone()) {
-      throw new UnavailableException("no answer within " + START_LIMIT);
+      throw new UnavailableException(
+          "the operation did not complete within " + START_LIMIT + " of virtual time");
     }
     return future.join();
   }
@@ -382,7 +386,8 @@ public final class SimulatedCluster implements AutoCloseable {
 
   private void await(BooleanSupplier condition, Duration limit, String what) {
     if (!await(condition, limit)) {
-      throw new UnavailableException("waited " + limit + " in vain for " + what);
+      throw new UnavailableException(
+          "timed out after " + limit + " of virtual time while waiting for " + what);
     }
   }
 
@@ -435,7 +440,7 @@ public final class SimulatedCluster implements AutoCloseable {
   public void removeWorker(String name) {
     SimulatedMachine machine = machine(name);
     if (isManager(name)) {
-      throw new IllegalArgumentException(name + " is a manager");
+      throw new IllegalArgumentException(name + " is a manager; demote it before you remove it");
     }
     note("node " + name + " is removed");
     supervision.fencing().forced(name);

@@ -76,7 +76,9 @@ public final class Simulation {
    * @throws NullPointerException if the outcome has no violation
    */
   public String explain(Outcome failed) {
-    InvariantViolation whole = Objects.requireNonNull(failed.violation(), "the run was sound");
+    InvariantViolation whole =
+        Objects.requireNonNull(
+            failed.violation(), "the run violated no invariant, so there is nothing to explain");
     List<Plan.Step> steps = scenario.plan(failed.seed()).steps();
     BitSet needed =
         Shrinker.shrink(

@@ -113,11 +113,14 @@ final class SlotsAreNotShared implements Invariant {
     if (takeover != null
         && takeover.startsFirst()
         && policy(service, takeover).order() != UpdateOrder.START_FIRST) {
-      breach.accept(named(fresh, service) + " starts first, against the policy");
+      breach.accept(
+          named(fresh, service)
+              + " starts before its predecessor stops, but the update order is not start-first");
     }
     long now = living(commit.after(), fresh);
     if (now > 1 && now > living(commit.before(), fresh)) {
-      breach.accept(named(fresh, service) + " joins another one and does not take over from it");
+      breach.accept(
+          named(fresh, service) + " was created beside another live task that it does not replace");
     }
   }
 
@@ -163,7 +166,11 @@ final class SlotsAreNotShared implements Invariant {
     for (Task other : Takeovers.predecessors(slot, free)) {
       if (stopsFirst && !other.state().isTerminal() && !outOfReach.contains(other.id())) {
         breach.accept(
-            "task " + state.nameOf(free) + " was let go before " + other.id() + " was told to end");
+            "task "
+                + state.nameOf(free)
+                + " was allowed to start before its predecessor "
+                + other.id()
+                + " was told to stop");
       }
     }
     for (Task other : slot) {
@@ -180,11 +187,11 @@ final class SlotsAreNotShared implements Invariant {
                 + state.nameOf(free)
                 + " "
                 + free.id()
-                + " was let go while "
+                + " was allowed to start while "
                 + other.id()
                 + " is "
                 + other.state()
-                + " in the same slot, told to end at "
+                + " in the same slot and was told to stop at "
                 + told);
       }
     }
@@ -222,7 +229,7 @@ final class SlotsAreNotShared implements Invariant {
     if (alive > allowed) {
       breach.accept(
           alive
-              + " tasks shall live in slot "
+              + " tasks are meant to run at once in slot "
               + slot
               + " of service "
               + service.name()

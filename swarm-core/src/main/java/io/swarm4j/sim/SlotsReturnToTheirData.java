@@ -92,7 +92,7 @@ final class SlotsReturnToTheirData implements Invariant {
         breach.accept(
             "task "
                 + state.nameOf(task)
-                + " got a node that does not have volume "
+                + " was assigned to a node that does not have volume "
                 + data.volume());
       }
     }

@@ -139,7 +139,10 @@ final class Supervision {
         && !same(first.changes(), commit.changes())) {
       breach(
           "committed changes are never lost",
-          machine + " has other changes at revision " + commit.revision() + " than those before");
+          machine
+              + " committed different changes at revision "
+              + commit.revision()
+              + " than another manager did");
     }
   }
 

@@ -45,7 +45,8 @@ final class TransactionsStory extends Story {
   static Scenario scenario() {
     return new Scenario(
         "transactions",
-        "transactions through all managers, repeated by their clients, and a controller",
+        "clients send and retry transactions through all managers while a controller runs and"
+            + " managers fail",
         swarm -> swarm,
         (plan, chance) -> new TransactionsStory(plan, chance).write());
   }

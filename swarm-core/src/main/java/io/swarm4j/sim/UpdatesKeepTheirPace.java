@@ -154,7 +154,11 @@ final class UpdatesKeepTheirPace implements Invariant {
         && before.specVersion() == service.specVersion()
         && ServiceWrites.isPaused(before)
         && ServiceWrites.isPaused(service)) {
-      breach.accept("service " + service.name() + " is paused and replaces slots " + busy.keySet());
+      breach.accept(
+          "service "
+              + service.name()
+              + " replaces tasks while its roll-out is paused, in slots "
+              + busy.keySet());
     }
     int most = ServiceWrites.rolloutPolicy(service).parallelism();
     if (most > 0 && busy.size() > most) {
@@ -163,7 +167,7 @@ final class UpdatesKeepTheirPace implements Invariant {
               + service.name()
               + " replaces slots "
               + busy.keySet()
-              + " at a time, and may "
+              + " at the same time, but its parallelism is "
               + most);
     }
   }

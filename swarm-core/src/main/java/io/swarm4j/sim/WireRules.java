@@ -44,7 +44,11 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
     if (!machine.id.equals(task.nodeId()) || task.state().isBefore(TaskState.ASSIGNED)) {
       breach.accept(
           NOT_FOR_IT,
-          machine.name + " was told of task " + task.id() + " of node " + task.nodeId());
+          machine.name
+              + " received an assignment for task "
+              + task.id()
+              + ", which is unassigned or belongs to another node: "
+              + task.nodeId());
     }
   }
 
@@ -69,13 +73,13 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
       breach.accept(
           NOT_FOR_IT,
           machine.name
-              + " got "
+              + " received "
               + version
               + " as "
               + file.target().name()
               + " with task "
               + assignment.task().id()
-              + ", which has no use for it");
+              + ", but the task must not receive that content");
     }
   }
 

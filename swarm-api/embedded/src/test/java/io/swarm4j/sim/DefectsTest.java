@@ -41,7 +41,7 @@ class DefectsTest {
 
     assertThat(text)
         .contains("a stopped task gets no new connection")
-        .contains("what happened last")
+        .contains("last lines of the trace")
         .contains("examples/run simulate --scenario anything --seed 1");
     int needed =
         Integer.parseInt(text.replaceAll("(?s).*story: +(\\d+) of " + all + " steps.*", "$1"));
