@@ -49,7 +49,7 @@ final class Apis implements AutoCloseable {
       InetSocketAddress address = new InetSocketAddress("127.0.0.1", endpoints.page());
       String name = names.get(0);
       String host = all.serve(EngineApi.of(swarm, name).openTcp(address), name, bed);
-      out.println("the page: " + host.replaceFirst("^tcp", "http") + "/dashboard/");
+      out.println("dashboard: " + host.replaceFirst("^tcp", "http") + "/dashboard/");
     }
     return all;
   }
@@ -58,7 +58,7 @@ final class Apis implements AutoCloseable {
     try {
       Files.createDirectories(folder);
     } catch (IOException failed) {
-      throw new SwarmException("cannot make the folder " + folder, failed);
+      throw new SwarmException("cannot create the folder " + folder, failed);
     }
   }
 

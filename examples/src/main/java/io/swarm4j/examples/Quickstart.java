@@ -21,20 +21,23 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "quickstart",
-    description = "Runs a sample application on a swarm in this JVM until Ctrl-C, or checks it.")
+    description = "Runs a sample application on a swarm in this JVM until you press Ctrl-C.")
 final class Quickstart implements Callable<Integer> {
 
   private static final List<String> PAGES = List.of("/balance/1", "/inspect");
 
   @Option(
       names = "--check",
-      description = "Tries everything, prints a line for each check, and exits with 0 or 1.")
+      description =
+          "Tests traffic, scaling, task failures, a drain, an update and the loss of a node, and"
+              + " then exits. Prints one line for each check. The exit code is 0 if all checks"
+              + " pass, and 1 otherwise.")
   private boolean check;
 
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Compose file (default: the included company.yml).")
+      description = "Compose file to deploy (default: the included company.yml).")
   private @Nullable Path file;
 
   @Option(
@@ -55,7 +58,8 @@ final class Quickstart implements Callable<Integer> {
     if (check && options.workers() < 2) {
       throw new ParameterException(
           java.util.Objects.requireNonNull(spec).commandLine(),
-          "--check drains one worker and halts another: it needs --workers 2 or more");
+          "--check drains one worker and halts another, so it needs at least two; use --workers 2"
+              + " or more");
     }
     TestBed bed = options.bed();
     try (DataFolder folder = DataFolder.of(options)) {

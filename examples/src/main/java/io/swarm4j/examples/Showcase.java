@@ -73,7 +73,7 @@ final class Showcase {
         List<String> behind = deploy(swarm, stack).behind();
         launch(swarm).announce(stack, behind, pages);
       }
-      out.println("Ctrl-C ends the swarm.");
+      out.println("Press Ctrl-C to stop the swarm.");
       out.println();
       watch(swarm);
     } catch (UnavailableException closed) {
@@ -98,7 +98,7 @@ final class Showcase {
   private String sentence(String outcome) {
     String brief = Reasons.brief(outcome);
     return bed == null && brief.contains("no such image")
-        ? brief + "; for containers: --runtime docker"
+        ? brief + "; to run container images, add --runtime docker"
         : brief;
   }
 
@@ -125,6 +125,6 @@ final class Showcase {
     if (bed != null) {
       bed.close();
     }
-    out.printf(Locale.ROOT, "%nswarm ended in %d ms%n", (System.nanoTime() - start) / 1_000_000);
+    out.printf(Locale.ROOT, "%nswarm stopped in %d ms%n", (System.nanoTime() - start) / 1_000_000);
   }
 }

@@ -28,34 +28,44 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Runs random scenarios on simulated swarms, and checks that the engine keeps its invariants"
-            + " and recovers. A run that breaks one is reduced to the steps that are needed.",
+            + " and recovers from faults. A run that violates an invariant is reduced to the steps"
+            + " that reproduce the violation.",
     exitCodeListHeading = "Exit codes:%n",
-    exitCodeList = {"0:all runs were sound", "1:an invariant was broken", "2:wrong usage"})
+    exitCodeList = {"0:all runs passed", "1:an invariant was violated", "2:invalid arguments"})
 final class Simulate implements Callable<Integer> {
   private static final int MAX_EXPLAINED = 3;
 
   @Option(
       names = "--seeds",
-      description = "Number of seeds, divided among the scenarios (default: ${DEFAULT-VALUE})")
+      description =
+          "Total number of runs, divided among the scenarios. Each run of a scenario uses the next"
+              + " seed (default: ${DEFAULT-VALUE}).")
   private long seeds = 100;
 
-  @Option(names = "--seed", description = "The first seed (default: ${DEFAULT-VALUE})")
+  @Option(
+      names = "--seed",
+      description = "Seed of the first run of each scenario (default: ${DEFAULT-VALUE}).")
   private long first = 1;
 
-  @Option(names = "--scenario", description = "Only this scenario, with all seeds (see --list)")
+  @Option(
+      names = "--scenario",
+      description =
+          "Runs only the scenario with this name; --list shows the names (default: all scenarios).")
   private @Nullable String name;
 
-  @Option(names = "--list", description = "Lists the scenarios")
+  @Option(names = "--list", description = "Lists the scenarios and exits.")
   private boolean list;
 
   @Option(
       names = "--hashes",
-      description = "Prints the hash of every trace, to compare two machines")
+      description =
+          "Prints a hash of each run's event trace, so that you can check that two machines produce"
+              + " identical runs.")
   private boolean hashes;
 
   @Option(
       names = "--threads",
-      description = "Number of parallel runs (default: the number of CPUs)")
+      description = "Number of parallel runs (default: the number of CPUs).")
   private int threads = Runtime.getRuntime().availableProcessors();
 
   private record Job(Scenario scenario, long seed) {}
@@ -78,7 +88,7 @@ final class Simulate implements Callable<Integer> {
       System.err.println(
           "simulate: there is no scenario '"
               + name
-              + "'; there are "
+              + "'; choose one of "
               + String.join(", ", Scenarios.all().stream().map(Scenario::name).toList()));
       return 2;
     }

@@ -69,6 +69,6 @@ final class SimulateProgress {
         virtual.toSeconds() / 86_400.0,
         lines,
         (System.nanoTime() - begin) / 1e9,
-        broken == 0 ? "all sound" : broken + " BROKEN");
+        broken == 0 ? "all passed" : broken + " FAILED");
   }
 }

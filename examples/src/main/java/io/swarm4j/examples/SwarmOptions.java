@@ -19,7 +19,7 @@ final class SwarmOptions {
       names = "--managers",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Number of managers, which run tasks, too (default: ${DEFAULT-VALUE}).")
+      description = "Number of managers. Managers also run tasks (default: ${DEFAULT-VALUE}).")
   private int managers;
 
   @Option(
@@ -39,15 +39,16 @@ final class SwarmOptions {
       names = "--page",
       paramLabel = "PORT",
       description =
-          "Shows the swarm as a web page on this port of 127.0.0.1. Every user of this machine can"
-              + " reach it, and the Docker Engine API along with it.")
+          "Serves a live dashboard of the swarm on this port of 127.0.0.1. The port also serves the"
+              + " Docker Engine API, and every user of this machine can reach it.")
   private @Nullable Integer page;
 
   @Option(
       names = "--data",
       paramLabel = "FOLDER",
       description =
-          "Keeps the swarm's state in this folder; with several managers, replicated among them.")
+          "Stores the swarm's state in this folder, so that it survives a restart. With several"
+              + " managers, each stores its own replica there.")
   private @Nullable Path data;
 
   @Option(
@@ -62,9 +63,10 @@ final class SwarmOptions {
       paramLabel = "KIND",
       defaultValue = "jvm",
       description =
-          "What runs the tasks: in-jvm, Java code of this program (the default), or docker,"
-              + " containers on a Docker host of its own for each node, made by examples/testbed"
-              + " (Linux, root).",
+          "How tasks run: in-jvm (the default) or docker. With in-jvm, tasks are the sample"
+              + " applications, which run as Java code in this JVM. With docker, tasks are"
+              + " containers, and examples/testbed starts a Docker host for each node, which needs"
+              + " Linux and root.",
       converter = RuntimeKind.Reader.class)
   private RuntimeKind runtime = RuntimeKind.IN_JVM;
 

@@ -132,14 +132,16 @@ public final class TestBed implements AutoCloseable {
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {
-        throw new UnavailableException(String.join(" ", command) + " failed, see above");
+        throw new UnavailableException(
+            String.join(" ", command) + " failed; see its error output above");
       }
       return output;
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while " + String.join(" ", command), stop);
+      throw new UnavailableException(
+          "interrupted while running " + String.join(" ", command), stop);
     }
   }
 

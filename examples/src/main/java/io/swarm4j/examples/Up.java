@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "up",
     description =
-        "Starts a swarm in this JVM, deploys compose files as one stack, and shows both until"
-            + " Ctrl-C. Images are sample applications, or any with --runtime docker.")
+        "Starts a swarm in this JVM, deploys compose files as one stack, and shows its state until"
+            + " you press Ctrl-C. By default, services can use only the images of the sample"
+            + " applications; with --runtime docker they can use any container image.")
 final class Up implements Callable<Integer> {
 
   @Mixin private final StackFiles files = new StackFiles();

@@ -58,7 +58,7 @@ class ShowcaseTest {
         .filteredOn(line -> line.startsWith("bell: "))
         .singleElement()
         .asString()
-        .endsWith("no such image: example/bell:2; for containers: --runtime docker");
+        .endsWith("no such image: example/bell:2; to run container images, add --runtime docker");
   }
 
   @Test

@@ -40,7 +40,7 @@ final class Calc implements JvmImage {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException malformed) {
-      throw new IllegalArgumentException(name + " '" + text + "': a whole number is wanted");
+      throw new IllegalArgumentException(name + " must be a whole number, but is '" + text + "'");
     }
   }
 }

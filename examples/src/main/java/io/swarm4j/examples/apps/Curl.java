@@ -26,13 +26,13 @@ final class Curl implements JvmCommand {
   @Override
   public int run(JvmTask task, List<String> args, ExecStreams streams) throws IOException {
     if (args.isEmpty()) {
-      say(streams, "curl: no address was given");
+      say(streams, "curl: no URL was given");
       return USAGE;
     }
     try {
       Reply reply = get(task, args.get(args.size() - 1), TIMEOUT);
       if (args.contains("-f") && !reply.isOk()) {
-        say(streams, "curl: (22) the answer's status is " + reply.status());
+        say(streams, "curl: (22) the server returned status " + reply.status());
         return ERROR_STATUS;
       }
       streams.stdout().write(reply.body().getBytes(StandardCharsets.UTF_8));

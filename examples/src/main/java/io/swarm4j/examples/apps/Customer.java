@@ -17,14 +17,15 @@ final class Customer implements JvmImage {
 
   private static Reply customer(JvmTask task, String id) {
     if (!id.matches("[0-9]{1,9}")) {
-      return Reply.text(400, "customer '" + id + "': a number of at most 9 digits is wanted");
+      return Reply.text(
+          400, "the customer id must be a number of at most 9 digits, but is '" + id + "'");
     }
     return Reply.json(
         String.format(
             Locale.ROOT,
             """
-        {"id":%s,"name":"%s","servedBy":"%s"}\
-        """,
+            {"id":%s,"name":"%s","servedBy":"%s"}\
+            """,
             id,
             NAMES[Integer.parseInt(id) % NAMES.length],
             task.name()));

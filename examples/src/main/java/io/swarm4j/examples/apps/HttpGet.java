@@ -61,7 +61,7 @@ public final class HttpGet {
 
   private static int status(String line) throws ProtocolException {
     if (!line.matches("HTTP/1\\.[01] [1-5][0-9]{2}( .*)?")) {
-      throw new ProtocolException("not an answer: " + line);
+      throw new ProtocolException("the response has a malformed status line: " + line);
     }
     return Integer.parseInt(line.substring(9, 12));
   }

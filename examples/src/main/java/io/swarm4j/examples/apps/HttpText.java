@@ -29,14 +29,19 @@ record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
     for (int i = 1; i < lines.length; i++) {
       int colon = lines[i].indexOf(':');
       if (colon <= 0) {
-        throw new ProtocolException("not a header: " + lines[i]);
+        throw new ProtocolException("the message has a malformed header: " + lines[i]);
       }
       headers.put(lines[i].substring(0, colon), lines[i].substring(colon + 1).strip());
     }
     int length = length(headers.getOrDefault("Content-Length", "0"));
     byte[] body = in.readNBytes(length);
     if (body.length < length) {
-      throw new ProtocolException(body.length + " of " + length + " bytes, then the end");
+      throw new ProtocolException(
+          "the connection was closed after "
+              + body.length
+              + " of "
+              + length
+              + " bytes of the body");
     }
     return new HttpText(lines[0], headers, body);
   }
@@ -55,7 +60,7 @@ record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
         return head.toString();
       }
       if (head.length() > HEAD_BYTES) {
-        throw new ProtocolException("a head of more than " + HEAD_BYTES + " bytes");
+        throw new ProtocolException("the headers are longer than " + HEAD_BYTES + " bytes");
       }
     }
   }
@@ -68,7 +73,8 @@ record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
 
   private static int length(String text) throws ProtocolException {
     if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) > BODY_BYTES) {
-      throw new ProtocolException("a body of " + text + " bytes; at most " + BODY_BYTES);
+      throw new ProtocolException(
+          "Content-Length is " + text + ", but must be a number from 0 to " + BODY_BYTES);
     }
     return Integer.parseInt(text);
   }

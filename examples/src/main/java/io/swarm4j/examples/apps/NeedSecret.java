@@ -16,7 +16,9 @@ final class NeedSecret implements JvmImage {
     String password = password(task);
     if (password.isEmpty() && task.env("ALLOW_EMPTY").isEmpty()) {
       task.err()
-          .println("no password: set one of PASSWORD, PASSWORD_FILE=/run/secrets/…, ALLOW_EMPTY");
+          .println(
+              "no password is configured; set one of the variables PASSWORD,"
+                  + " PASSWORD_FILE=/run/secrets/…, ALLOW_EMPTY");
       task.exit(1);
     }
     new Site(task, "needs a secret").page("/login", request -> login(request, password)).serve();

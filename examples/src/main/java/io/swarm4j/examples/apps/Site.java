@@ -111,7 +111,7 @@ final class Site {
   private Reply answer(HttpText message, Socket socket) {
     String[] words = message.firstLine().split(" ");
     if (words.length != 3 || !words[1].startsWith("/")) {
-      return Reply.text(400, "not a request: " + message.firstLine());
+      return Reply.text(400, "the request line is malformed: " + message.firstLine());
     }
     if (!words[0].equals("GET")) {
       return Reply.text(405, words[0] + " is not supported; use GET");
@@ -122,7 +122,8 @@ final class Site {
       Page page = find(request.path());
       if (page == null) {
         task.err().println("404 " + request.path());
-        return Reply.text(404, "no page " + request.path() + "; there are " + pages.keySet());
+        return Reply.text(
+            404, "there is no page " + request.path() + "; the pages are " + pages.keySet());
       }
       return page.answer(request);
     } catch (IllegalArgumentException malformed) {
@@ -151,7 +152,10 @@ final class Site {
     String head =
         String.format(
             Locale.ROOT,
-            "HTTP/1.1 %d %s\nContent-Type: %s; charset=utf-8\nContent-Length: %d\nConnection: %s\n\n",
+            "HTTP/1.1 %d %s\n"
+                + "Content-Type: %s; charset=utf-8\n"
+                + "Content-Length: %d\n"
+                + "Connection: %s\n\n",
             reply.status(),
             reply.isOk() ? "OK" : "Failed",
             reply.type(),
@@ -165,8 +169,8 @@ final class Site {
         String.format(
             Locale.ROOT,
             """
-        {"host":"%s","task":"%s","id":"%s","local":"%s","remote":"%s"}\
-        """,
+            {"host":"%s","task":"%s","id":"%s","local":"%s","remote":"%s"}\
+            """,
             task.hostname(),
             task.name(),
             task.id(),
@@ -183,7 +187,7 @@ final class Site {
     return Reply.text(500, "critical failure: the app is shutting down with code " + code)
         .then(
             () -> {
-              task.err().println("critical failure, asked for by " + text(request.remote()));
+              task.err().println("critical failure, requested by " + text(request.remote()));
               task.exit(code);
             });
   }

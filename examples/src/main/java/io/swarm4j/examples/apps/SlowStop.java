@@ -13,7 +13,7 @@ record SlowStop(Duration takes) implements JvmImage {
   @Override
   public void run(JvmTask task) throws InterruptedException {
     task.awaitStop();
-    task.out().println("told to stop; that takes " + takes.toSeconds() + " s");
+    task.out().println("received a stop request; stopping takes " + takes.toSeconds() + " s");
     Thread.sleep(takes.toMillis());
     task.out().println("stopped");
   }

@@ -115,7 +115,7 @@ final class Company {
     View view = swarm.view();
     alive(view, tier).forEach(task -> wanted.add(view.nameOf(task)));
     Set<String> seen = answering(path, wanted.size(), tier);
-    expect(seen.equals(wanted), "answers of " + wanted, seen);
+    expect(seen.equals(wanted), "responses from " + wanted, seen);
     return String.join(", ", seen);
   }
 

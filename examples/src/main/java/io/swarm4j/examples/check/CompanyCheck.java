@@ -193,7 +193,7 @@ public final class CompanyCheck {
           io.swarm4j.examples.apps.HttpGet.of(
               company.everywhere().get(0), "/critical", Company.TIMEOUT);
           company.expectSoon(
-              "the end of a task",
+              "a task to exit",
               view ->
                   Company.alive(view, company.balance()).stream()
                           .filter(task -> before.contains(task.id()))
@@ -239,7 +239,7 @@ public final class CompanyCheck {
           Set<TaskId> before = ids();
           swarm.nodes().availability(worker, Availability.ACTIVE);
           boolean moved = swarm.await(view -> Company.busyTasks(view, worker) > 0, STILLNESS);
-          expect(!moved && ids().equals(before), "the same tasks elsewhere", company.state());
+          expect(!moved && ids().equals(before), "no task to move", company.state());
           return "";
         });
   }
@@ -294,7 +294,9 @@ public final class CompanyCheck {
           company.expectSpread("/inspect", company.balance());
           company.expectSpread(PAGE, company.customer());
           expect(
-              !own || !Leftovers.answers(company.at(address)), "no answer from " + worker, "one");
+              !own || !Leftovers.answers(company.at(address)),
+              "no response from " + worker,
+              "an accepted connection");
           return "in " + millis + " ms";
         });
   }
@@ -309,7 +311,7 @@ public final class CompanyCheck {
               swarm.nodeAddresses().keySet().stream()
                   .mapToLong(node -> Company.busyTasks(swarm.view(), node))
                   .sum();
-          expect(busy == 0, "no task on a node in reach", busy + " tasks");
+          expect(busy == 0, "no task on a reachable node", busy + " tasks");
           expect(
               swarm.networks().list().stream()
                   .noneMatch(network -> network.spec().name().startsWith(stack.name() + "_")),

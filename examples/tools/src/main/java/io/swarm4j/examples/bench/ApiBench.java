@@ -78,7 +78,8 @@ final class ApiBench {
             view -> view.tasks().stream().filter(task -> task.status().isReady()).count() == tasks,
             Duration.ofMinutes(2));
     if (!full) {
-      throw new IllegalStateException("the swarm did not fill up");
+      throw new IllegalStateException(
+          "the tasks of the swarm did not all become ready within 2 minutes");
     }
   }
 

@@ -22,38 +22,43 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     mixinStandardHelpOptions = true,
     description =
-        "Measures the engine and compares it with its targets. Without a name it runs all benchmarks"
-            + " except docker, failover, footprint, handover, loss-drain, node and sessions.")
+        "Runs benchmarks of Swarm4J and compares the results with their targets. Without a name, it"
+            + " runs all benchmarks except docker, failover, footprint, handover, loss-drain, node,"
+            + " sessions and usage.")
 public final class BenchCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(BenchCommand.class);
 
   @Parameters(
       description =
-          "start, create, scale, place, place-large, heap, logs, commit, snapshot, failover,"
-              + " handover, sessions, lb, health, dns, api, metrics, usage, kernel, update, move, loss, loss-drain,"
-              + " sim-case, sim-day, sim-large, node, footprint, docker")
+          "Benchmarks to run: start, create, scale, place, place-large, heap, logs, commit,"
+              + " snapshot, failover, handover, sessions, lb, health, dns, api, metrics, scopes,"
+              + " usage, kernel, update, move, loss, loss-drain, sim-case, sim-day, sim-large,"
+              + " node, footprint, docker.")
   private List<String> names = new ArrayList<>();
 
   @Option(
       names = "--samples",
-      description = "Samples of each, after the warm-up (default: ${DEFAULT-VALUE})")
+      description =
+          "Number of samples of each measurement, not counting the warm-up (default:"
+              + " ${DEFAULT-VALUE}).")
   private int samples = 5;
 
   @Option(
       names = "--smallest",
       description =
-          "Takes one sample with the smallest swarm: shows that a benchmark works, not how fast the"
-              + " engine is. Without a name it tries all benchmarks")
+          "Takes one sample with the smallest possible swarm. This checks that a benchmark works,"
+              + " but does not measure speed. Without a name, it runs every benchmark.")
   private boolean smallest;
 
   @Option(
       names = "--json",
-      description = "Also writes the figures to this file, one JSON object a line")
+      description = "Also writes the results to this file, as one JSON object per line.")
   private @Nullable Path json;
 
   @Option(
       names = "--page",
-      description = "Also updates the table of figures in this page, such as docs/performance.md")
+      description =
+          "Also updates the table of results in this Markdown file, such as docs/performance.md.")
   private @Nullable Path page;
 
   @Override
@@ -62,7 +67,7 @@ public final class BenchCommand implements Callable<Integer> {
     for (String name : names) {
       if (!known.contains(name)) {
         System.err.println(
-            "bench: there is no '" + name + "'; there are " + String.join(", ", known));
+            "bench: there is no benchmark '" + name + "'; choose from " + String.join(", ", known));
         return 2;
       }
     }
@@ -74,7 +79,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (smallest) {
       System.err.println(
-          "bench: in the smallest form sizes in names, figures and targets say nothing");
+          "bench: --smallest only checks that the benchmarks work; ignore the results, the targets"
+              + " and the sizes in the names");
     }
     Extent extent = smallest ? new Extent(1, true) : new Extent(samples, false);
     List<Measurement> figures = new ArrayList<>();
@@ -85,7 +91,7 @@ public final class BenchCommand implements Callable<Integer> {
           System.out.println(measurement.line());
           figures.add(measurement);
           if (!Double.isFinite(measurement.median())) {
-            throw new IllegalStateException("the last figure is not a number");
+            throw new IllegalStateException("the result printed above is not a finite number");
           }
         }
       } catch (RuntimeException failure) {
@@ -143,7 +149,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (!lines.isEmpty() && !fit.isEmpty()) {
       lines.add(
-          "bench: nothing was started; install what is missing, or name the others: "
+          "bench: no benchmark was started; install what is missing, or run only these benchmarks: "
               + String.join(" ", fit));
     }
     return lines;

@@ -83,7 +83,7 @@ public final class BenchNode {
       case "revision" -> String.valueOf(node.swarm().view().revision());
       case "leader" -> leader();
       case "complete" -> String.valueOf(complete(Integer.parseInt(words[2])));
-      default -> throw new IllegalArgumentException("what is " + words[1] + "?");
+      default -> throw new IllegalArgumentException("unknown command " + words[1]);
     };
   }
 

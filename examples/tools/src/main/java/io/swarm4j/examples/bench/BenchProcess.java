@@ -159,7 +159,9 @@ final class BenchProcess implements AutoCloseable {
           .forEach(
               answer ->
                   answer.completeExceptionally(
-                      new CompletionException(new IllegalStateException("the process ended"))));
+                      new CompletionException(
+                          new IllegalStateException(
+                              "the node's process exited before it answered"))));
       open.clear();
     }
   }

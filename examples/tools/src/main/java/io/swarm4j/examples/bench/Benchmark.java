@@ -81,7 +81,7 @@ enum Benchmark {
       missing.add("Linux and root");
     }
     if ((this == NODE || this == FOOTPRINT) && NodeBench.archive().isEmpty()) {
-      missing.add("the archive that ./mvnw package makes");
+      missing.add("the server archive (build it with ./mvnw package)");
     }
     return missing;
   }

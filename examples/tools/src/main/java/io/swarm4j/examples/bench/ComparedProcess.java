@@ -59,7 +59,7 @@ final class ComparedProcess implements AutoCloseable {
           new BufferedReader(
               new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
       if (out.readLine() == null) {
-        throw new IOException(program.getSimpleName() + " ended at once");
+        throw new IOException(program.getSimpleName() + " exited before it printed anything");
       }
       return new ComparedProcess(process);
     } catch (IOException e) {

@@ -231,7 +231,7 @@ final class DnsBench {
   private static double number(Pattern pattern, String report) {
     Matcher matcher = pattern.matcher(report);
     if (!matcher.find()) {
-      throw new IllegalStateException("dnsperf did not tell its figures:\n" + report);
+      throw new IllegalStateException("the output of dnsperf contains no results:\n" + report);
     }
     return Double.parseDouble(matcher.group(1));
   }

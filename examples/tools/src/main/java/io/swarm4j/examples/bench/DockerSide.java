@@ -135,7 +135,7 @@ final class DockerSide implements AutoCloseable {
     while (!condition.getAsBoolean()) {
       Duration waited = Duration.ofNanos(System.nanoTime() - begin);
       if (waited.compareTo(LIMIT) > 0) {
-        throw new IllegalStateException("not done within " + LIMIT);
+        throw new IllegalStateException("the change of the service did not finish within " + LIMIT);
       }
       try {
         Thread.sleep(pauseAfter(waited).toMillis());

@@ -128,9 +128,9 @@ final class FailoverBench {
       if (any.get("complete " + MANAGERS).equals("true")) {
         return;
       }
-      System.err.println("a manager takes long to come back");
+      System.err.println("still waiting for all managers to become ready");
     }
-    throw new IllegalStateException("a manager did not come back");
+    throw new IllegalStateException("the managers did not all become ready in time");
   }
 
   private void acknowledged(long asked, long confirmed) {

@@ -37,7 +37,11 @@ final class FiguresPage {
     int end = lines.indexOf(END);
     if (begin < 0 || end < begin) {
       throw new IllegalArgumentException(
-          page + " has no table of figures, which stands between " + BEGIN + " and " + END);
+          page
+              + " has no table of figures; mark its position with the lines "
+              + BEGIN
+              + " and "
+              + END);
     }
     Map<String, String> rows = new LinkedHashMap<>();
     for (String line : lines.subList(begin + 1, end)) {

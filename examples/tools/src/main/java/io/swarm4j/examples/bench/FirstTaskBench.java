@@ -78,7 +78,8 @@ final class FirstTaskBench {
     String output = launch(classPath, flag);
     Matcher answer = ANSWER.matcher(output);
     if (!answer.find()) {
-      throw new IllegalStateException("no first task:\n" + output);
+      throw new IllegalStateException(
+          "the program did not report that its first task runs:\n" + output);
     }
     return Double.parseDouble(answer.group(1));
   }

@@ -93,7 +93,8 @@ final class HealthBench implements AutoCloseable {
   private void awaitReady() {
     boolean ready = swarm.await(view -> swarm.services().health("web").ready() == REPLICAS, LONG);
     if (!ready) {
-      throw new IllegalStateException("not ready: " + swarm.services().health("web"));
+      throw new IllegalStateException(
+          "the tasks of service web did not all become ready: " + swarm.services().health("web"));
     }
   }
 
@@ -119,7 +120,8 @@ final class HealthBench implements AutoCloseable {
     long end = start + LONG.toNanos();
     while (System.nanoTime() - Math.max(start, lastAnswer.get()) < QUIET.toNanos()) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException("it was never withdrawn");
+        throw new IllegalStateException(
+            "the unhealthy task was never withdrawn from load balancing");
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }

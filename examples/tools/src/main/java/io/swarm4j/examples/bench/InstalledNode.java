@@ -104,7 +104,7 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
         Pattern.compile("to add a " + role + ":.* --join (\\S+ \\S+)")
             .matcher(Files.readString(log));
     if (!told.find()) {
-      throw new IOException(log + " does not tell how a " + role + " joins");
+      throw new IOException(log + " does not contain the join command for a " + role);
     }
     return "join = " + told.group(1);
   }

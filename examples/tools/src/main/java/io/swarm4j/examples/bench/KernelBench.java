@@ -317,11 +317,11 @@ final class KernelBench implements AutoCloseable {
           String.format(
               Locale.ROOT,
               """
-          daemon off; master_process off; pid %1$s/pid; error_log /dev/null;
-          events { worker_connections 4096; }
-          http { access_log off; keepalive_requests 100000000;
-            server { listen 80; root %1$s; } }
-          """,
+              daemon off; master_process off; pid %1$s/pid; error_log /dev/null;
+              events { worker_connections 4096; }
+              http { access_log off; keepalive_requests 100000000;
+                server { listen 80; root %1$s; } }
+              """,
               home));
       start(name, "/usr/sbin/nginx", "-c", config.toString());
       await(home.resolve("pid")); // nginx writes the pid file once it is listening.
@@ -334,7 +334,7 @@ final class KernelBench implements AutoCloseable {
     long end = System.nanoTime() + START_LIMIT.toNanos();
     while (!Files.exists(file)) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException(file + " is not there after " + START_LIMIT);
+        throw new IllegalStateException(file + " was not created within " + START_LIMIT);
       }
       LockSupport.parkNanos(10_000_000);
     }
@@ -440,13 +440,13 @@ final class KernelBench implements AutoCloseable {
       }
       LockSupport.parkNanos(100_000_000);
     }
-    throw new IllegalStateException("iperf3 did not tell its figures:\n" + report);
+    throw new IllegalStateException("the output of iperf3 contains no results:\n" + report);
   }
 
   private static double number(Pattern pattern, String report) {
     Matcher matcher = pattern.matcher(report);
     if (!matcher.find()) {
-      throw new IllegalStateException("no figures:\n" + report);
+      throw new IllegalStateException("the output of wrk contains no results:\n" + report);
     }
     return Double.parseDouble(matcher.group(1));
   }

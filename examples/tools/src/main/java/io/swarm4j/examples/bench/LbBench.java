@@ -210,18 +210,18 @@ final class LbBench {
         String.format(
             Locale.ROOT,
             """
-        global
-          nbthread 1
-          maxconn %d
-        defaults
-          mode tcp
-          timeout connect 5s
-          timeout client 60s
-          timeout server 60s
-        listen web
-          bind 127.0.0.1:%d backlog 4096
-          server a 127.0.0.1:%d
-        """,
+            global
+              nbthread 1
+              maxconn %d
+            defaults
+              mode tcp
+              timeout connect 5s
+              timeout client 60s
+              timeout server 60s
+            listen web
+              bind 127.0.0.1:%d backlog 4096
+              server a 127.0.0.1:%d
+            """,
             idle + 4 * CONNECTIONS,
             port,
             SERVER_PORT));
@@ -322,7 +322,7 @@ final class LbBench {
     Matcher requests = REQUESTS.matcher(report);
     Matcher slowest = P99.matcher(report);
     if (!requests.find() || !slowest.find()) {
-      throw new IllegalStateException("wrk did not tell its figures:\n" + report);
+      throw new IllegalStateException("the output of wrk contains no results:\n" + report);
     }
     if (report.contains("Socket errors")) {
       System.err.println("bench lb: " + contender.name + ", " + load.name + ":\n" + report);

@@ -118,7 +118,8 @@ final class LogsBench {
       }
     }
     if (lines != (long) tasks * keptLines) {
-      throw new IllegalStateException(lines + " lines came");
+      throw new IllegalStateException(
+          "expected " + (long) tasks * keptLines + " log lines, but read " + lines);
     }
     return lines / ((System.nanoTime() - start) / 1e9);
   }

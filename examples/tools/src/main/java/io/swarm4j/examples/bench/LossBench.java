@@ -290,7 +290,7 @@ final class LossBench {
                     .allMatch(task -> task.isDesiredAlive() || task.state().isTerminal()),
             LONG);
     if (!ended) {
-      throw new IllegalStateException("tasks that shall end keep running");
+      throw new IllegalStateException("tasks that were told to stop are still running");
     }
   }
 }

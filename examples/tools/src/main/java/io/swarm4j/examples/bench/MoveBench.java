@@ -62,7 +62,8 @@ final class MoveBench {
         millis[i] = (System.nanoTime() - begin) / 1e6;
       }
       if (moves != tasks / 10) {
-        throw new IllegalStateException(moves + " moves instead of " + tasks / 10);
+        throw new IllegalStateException(
+            "the plan has " + moves + " moves instead of " + tasks / 10);
       }
     }
     return new Measurement("move: plan for 100k tasks, 1k nodes", "ms", millis, false, 1_000, "");
@@ -154,12 +155,13 @@ final class MoveBench {
       long begin = System.nanoTime();
       swarm.rebalance().start();
       if (!swarm.rebalance().await(LONG)) {
-        throw new IllegalStateException("the rebalancing did not end");
+        throw new IllegalStateException("the rebalancing did not finish in time");
       }
       double seconds = (System.nanoTime() - begin) / 1e9;
       Rebalancing ended = swarm.rebalance().last().orElseThrow();
       if (ended.moved() != tasks / 2) {
-        throw new IllegalStateException(ended.moved() + " moved instead of " + tasks / 2);
+        throw new IllegalStateException(
+            ended.moved() + " tasks were moved instead of " + tasks / 2);
       }
       return seconds;
     }

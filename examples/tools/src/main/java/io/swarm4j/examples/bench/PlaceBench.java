@@ -237,7 +237,8 @@ final class PlaceBench {
 
   private static void require(int actual, int expected) {
     if (actual != expected) {
-      throw new IllegalStateException(actual + " instead of " + expected);
+      throw new IllegalStateException(
+          "the benchmark placed or stored " + actual + " objects instead of " + expected);
     }
   }
 }

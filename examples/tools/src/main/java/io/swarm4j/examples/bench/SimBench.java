@@ -137,7 +137,7 @@ final class SimBench {
 
   private static void require(boolean holds, String what) {
     if (!holds) {
-      throw new IllegalStateException("the benchmark went wrong: " + what + " does not hold");
+      throw new IllegalStateException("the benchmark failed; it expected that " + what);
     }
   }
 

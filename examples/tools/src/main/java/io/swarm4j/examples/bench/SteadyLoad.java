@@ -115,7 +115,7 @@ final class SteadyLoad implements AutoCloseable {
     onLoss.accept(
         String.format(
             Locale.ROOT,
-            "%s connection to port %d: %s after %.1f ms, asked %.1f ms after the last answer",
+            "%s connection to port %d: %s after %.1f ms, sent %.1f ms after the previous response",
             kind.name().toLowerCase(Locale.ROOT),
             server.getPort(),
             what,

@@ -31,27 +31,35 @@ import picocli.CommandLine.Spec;
     name = "compare",
     mixinStandardHelpOptions = true,
     description =
-        "Gives the same random docker commands to Docker's swarm mode and to a Swarm4J node, each on"
-            + " a test host, and prints where answers or states differ beyond docs/differences.md."
-            + " Needs Linux and root.",
+        "Sends the same random docker commands to Docker's swarm mode and to a Swarm4J node, each"
+            + " on its own test host. Prints every difference in output or state that"
+            + " docs/differences.md does not list. Needs Linux and root.",
     exitCodeListHeading = "Exit codes:%n",
-    exitCodeList = {"0:no undeclared difference", "1:there is one", "2:wrong usage"})
+    exitCodeList = {
+      "0:no undeclared difference was found",
+      "1:an undeclared difference was found",
+      "2:invalid arguments"
+    })
 public final class CompareCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  @Option(names = "--sequences", description = "How many (default: ${DEFAULT-VALUE})")
+  @Option(
+      names = "--sequences",
+      description = "Number of random command sequences to run (default: ${DEFAULT-VALUE}).")
   private int sequences = 200;
 
   @Option(
       names = "--seed",
-      description = "Of the first sequence; the others count on (default: ${DEFAULT-VALUE})")
+      description =
+          "Seed of the first sequence. Each further sequence uses the next seed (default:"
+              + " ${DEFAULT-VALUE}).")
   private long seed = 1;
 
   @Option(
       names = "--only",
       split = ",",
       paramLabel = "SEED",
-      description = "Repeats the sequences of these seeds instead")
+      description = "Runs only the sequences with these seeds, and ignores --seed and --sequences.")
   private List<Long> only = new ArrayList<>();
 
   @Spec private @Nullable CommandSpec spec;
@@ -60,7 +68,8 @@ public final class CompareCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (sequences < 1) {
       throw new ParameterException(
-          Objects.requireNonNull(spec).commandLine(), "--sequences " + sequences + ": 1 or more");
+          Objects.requireNonNull(spec).commandLine(),
+          "--sequences must be 1 or more, but is " + sequences);
     }
     Path page = ExamplesHome.file("testbed").resolveSibling("../docs/differences.md");
     Declared declared = new Declared(Files.readString(page));
@@ -151,7 +160,8 @@ public final class CompareCommand implements Callable<Integer> {
     while (!Files.readString(folder.resolve("log")).contains("DOCKER_HOST=")) {
       if (node.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() > end) {
         throw new UnavailableException(
-            "the node does not start:\n" + Files.readString(folder.resolve("log")));
+            "the Swarm4J node did not start; its log follows:\n"
+                + Files.readString(folder.resolve("log")));
       }
     }
     return "unix://" + folder.resolve("sock");

@@ -94,7 +94,7 @@ final class Comparison {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             (own ? "Docker" : "Swarm4J")
-                + " does not remove all that a sequence has made: "
+                + " did not remove all objects that the previous sequence created: "
                 + (own ? docker : ours).leftovers());
       }
     }

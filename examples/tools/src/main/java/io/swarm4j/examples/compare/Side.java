@@ -71,7 +71,7 @@ final class Side implements AutoCloseable {
   Answer answer(Process process) throws IOException, InterruptedException {
     if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      return new Answer(-1, "no end within " + TIMEOUT.toSeconds() + " s");
+      return new Answer(-1, "the command did not exit within " + TIMEOUT.toSeconds() + " s");
     }
     return new Answer(process.exitValue(), Files.readString(folder.resolve("output")));
   }

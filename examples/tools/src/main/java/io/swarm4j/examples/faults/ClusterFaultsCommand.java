@@ -17,31 +17,37 @@ import picocli.CommandLine.Option;
     name = "cluster-faults",
     mixinStandardHelpOptions = true,
     description =
-        "Runs three copies of an application with a singleton, 16 shards and a schedule; kills,"
-            + " pauses, cuts off and upgrades them, and takes or copies their disks, while it drains or removes them, sets clocks, or changes their failover time. Checks that no two"
-            + " holders work at once, no shard stays without a worker, and no scheduled run is lost"
-            + " or doubled.",
+        "Runs three processes of an application that has a singleton, 16 shards and a scheduled"
+            + " job. It kills, pauses, disconnects and upgrades the processes, and discards or"
+            + " copies their disks. During a fault it also drains or removes a member, changes a"
+            + " clock or a setting, or restores a backup. Checks that no singleton or shard runs"
+            + " twice at once, that every shard gets a worker again, and that no scheduled run is"
+            + " lost or duplicated.",
     exitCodeListHeading = "Exit codes:%n",
-    exitCodeList = {"0:all held", "1:something did not", "2:wrong usage"})
+    exitCodeList = {"0:all guarantees held", "1:a guarantee was violated", "2:invalid arguments"})
 public final class ClusterFaultsCommand implements Callable<Integer> {
 
-  @Option(names = "--faults", description = "How many (default: ${DEFAULT-VALUE})")
+  @Option(
+      names = "--faults",
+      description = "Number of faults to inject (default: ${DEFAULT-VALUE}).")
   private int faults = 100;
 
-  @Option(names = "--seed", description = "What the faults are drawn from (default: random)")
+  @Option(names = "--seed", description = "Seed for the random choice of faults (default: random).")
   private long seed = System.nanoTime() % 100_000;
 
   @Option(
       names = "--failover",
       paramLabel = "SECONDS",
-      description = "The members' failover time, 2 to 60 (default: ${DEFAULT-VALUE})")
+      description =
+          "Time within which the work of a failed member should run elsewhere, from 2 to 60 seconds"
+              + " (default: ${DEFAULT-VALUE}).")
   private int failover = 2;
 
   @Override
   public Integer call() throws Exception {
     if (faults < 1 || failover < 2 || failover > 60) {
       System.err.println(
-          "cluster-faults: expected --faults of 1 or more and --failover from 2 to 60, not "
+          "cluster-faults: --faults must be 1 or more and --failover must be 2 to 60, but they are "
               + faults
               + " and "
               + failover);
@@ -59,7 +65,9 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
       System.out.println("the members' data and logs are in " + directory);
       return 1;
     }
-    System.out.println("no two holders at work, no shard without a worker, no run lost or doubled");
+    System.out.println(
+        "passed: no singleton or shard ran twice at once, no shard stayed without a worker, and no"
+            + " scheduled run was lost or duplicated");
     new DataFolder(directory).close();
     return 0;
   }

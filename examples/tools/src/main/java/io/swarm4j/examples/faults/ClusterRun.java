@@ -98,7 +98,7 @@ final class ClusterRun implements AutoCloseable {
     if (Switchboard.isPossible()) {
       network = new Switchboard();
     } else {
-      log.accept("without root and iproute2 no member is cut off");
+      log.accept("skipping partitions and copied disks, because they need root and iproute2");
       kinds.removeAll(List.of(Kind.PARTITION, Kind.COPIED_DISK));
     }
     List<String> found = new ArrayList<>();
@@ -237,7 +237,7 @@ final class ClusterRun implements AutoCloseable {
       // An original that was still working would write during this time.
       Thread.sleep(failover.toMillis());
     }
-    return "the copy has taken its place";
+    return "the copy replaced the original";
   }
 
   private String upgrade(int member, Action action) throws IOException, InterruptedException {
@@ -245,7 +245,7 @@ final class ClusterRun implements AutoCloseable {
     act(action, member, null);
     cluster.upgrade(member);
     cluster.restart(member);
-    return "its work stood still for " + gap.toMillis() + " ms";
+    return "its work was interrupted for " + gap.toMillis() + " ms";
   }
 
   /**
@@ -264,7 +264,7 @@ final class ClusterRun implements AutoCloseable {
     if (random.nextInt(3) == 0) {
       long millis = random.nextLong(failover.toMillis());
       Thread.sleep(millis);
-      return "over after " + millis + " ms";
+      return "the fault ended after " + millis + " ms";
     }
     Duration takeover = cluster.awaitTakeover(member, held, since);
     if (action != Action.RESTORE) { // A restore has no guaranteed failover time.

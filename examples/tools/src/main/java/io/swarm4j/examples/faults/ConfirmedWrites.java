@@ -80,7 +80,7 @@ final class ConfirmedWrites {
     long answered =
         workload.count(Status.VALUE) + workload.count(Status.DONE) + workload.count(Status.REFUSED);
     if (answered == 0) {
-      violations.add("no call that overwrites a value was answered");
+      violations.add("no call on a register was answered, so linearizability could not be checked");
     }
     overwrites =
         answered
@@ -97,7 +97,7 @@ final class ConfirmedWrites {
     return confirmed.size()
         + " writes confirmed, "
         + unknown
-        + " of unknown fate, "
+        + " with an unknown outcome, "
         + reads
         + " reads answered; "
         + overwrites

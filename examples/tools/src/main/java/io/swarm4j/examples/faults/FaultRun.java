@@ -93,7 +93,7 @@ final class FaultRun implements AutoCloseable {
    */
   ConfirmedWrites run(Duration time) throws IOException, InterruptedException {
     if (!privileged) {
-      log.accept("without root and iproute2 no manager is cut off, and no disk is filled");
+      log.accept("skipping partitions and full disks, because they need root and iproute2");
     }
     deploy();
     for (int number = 1; number <= MANAGERS; number++) {
@@ -161,7 +161,7 @@ final class FaultRun implements AutoCloseable {
     kinds.add(new Kind("on a slow disk", this::slowDown));
     if (privileged) {
       kinds.add(new Kind("cut off", this::cutOff));
-      kinds.add(new Kind("without room", (manager, millis) -> fill(millis)));
+      kinds.add(new Kind("on a full disk", (manager, millis) -> fill(millis)));
     }
     Collections.shuffle(kinds, random);
     kinds.add(
@@ -192,7 +192,7 @@ final class FaultRun implements AutoCloseable {
     log.accept(
         String.format(
             Locale.ROOT,
-            "%s for %.1f s, all well after %.1f s",
+            "a manager was %s for %.1f s; the check of all managers finished after %.1f s",
             kind.name,
             millis / 1000.0,
             (System.nanoTime() - begin) / 1e9));
@@ -204,7 +204,7 @@ final class FaultRun implements AutoCloseable {
     while (!answer.equals("OK true")) {
       if (System.nanoTime() > end) {
         ledger.violation(
-            "manager " + number + " has not recovered after one was " + after + ": " + answer);
+            "manager " + number + " did not recover after a manager was " + after + ": " + answer);
         return;
       }
       Thread.sleep(50);
@@ -242,7 +242,8 @@ final class FaultRun implements AutoCloseable {
     String answer = ask(1, "leader");
     while (!answer.matches("OK m\\d")) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException("no manager leads: " + answer);
+        throw new IllegalStateException(
+            "no leader was elected in time; the last answer was: " + answer);
       }
       Thread.sleep(50);
       answer = ask(1, "leader");
@@ -255,7 +256,7 @@ final class FaultRun implements AutoCloseable {
     pause(leader, millis);
     int next = leader();
     if (next != leader) {
-      ledger.violation("m" + next + " leads after a pause of m" + leader);
+      ledger.violation("the leadership moved to m" + next + " after a short pause of m" + leader);
     }
   }
 

@@ -15,23 +15,32 @@ import picocli.CommandLine.Option;
     name = "faults",
     mixinStandardHelpOptions = true,
     description =
-        "Runs three managers as processes, kills, stops and cuts them off, fills and slows down"
-            + " their disks, and checks that no confirmed write is lost, no read is stale, and the"
-            + " history of all calls is linearizable.",
+        "Runs three managers as processes. It kills, pauses and disconnects them, and fills and"
+            + " slows down their disks. Checks that no confirmed write is lost, that no read is"
+            + " stale, and that the history of all calls is linearizable.",
     exitCodeListHeading = "Exit codes:%n",
-    exitCodeList = {"0:nothing was lost", "1:something was", "2:wrong usage"})
+    exitCodeList = {
+      "0:all checks passed",
+      "1:a check failed, for example because a write was lost",
+      "2:invalid arguments"
+    })
 public final class FaultsCommand implements Callable<Integer> {
 
-  @Option(names = "--seconds", description = "For how long (default: ${DEFAULT-VALUE})")
+  @Option(
+      names = "--seconds",
+      description = "Duration of the run in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds = 600;
 
-  @Option(names = "--seed", description = "What the faults are drawn from (default: random)")
+  @Option(
+      names = "--seed",
+      description = "Seed for the random choice of faults and calls (default: random).")
   private long seed = System.nanoTime() % 100_000;
 
   @Option(
       names = "--pauses",
       description =
-          "Only stop the leading manager for up to 0.4 s at a time, which must not cost it the lead")
+          "Injects no faults except pauses of the leader of up to 0.4 s, and checks that the leader"
+              + " does not change.")
   private boolean pauses;
 
   @Override

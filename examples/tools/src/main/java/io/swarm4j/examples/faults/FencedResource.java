@@ -155,7 +155,7 @@ final class FencedResource {
       }
       if ((attempts.stream().map(Attempt::run).distinct().count() > 1 && !mayRepeat(due))
           || attempts.stream().distinct().count() < attempts.size()) {
-        found.add("the run of " + due + " was doubled: " + attempts);
+        found.add("the run that was due at " + due + " was doubled: " + attempts);
       }
       expected = due.plus(period);
     }
@@ -176,7 +176,13 @@ final class FencedResource {
             if (next != null
                 && holder.last().isAfter(next.first())
                 && wasPaused(holder, next) == afterPause) {
-              found.add("two holders of " + part + " were at work: " + holder + " and " + next);
+              found.add(
+                  "two holders of "
+                      + part
+                      + " were active at the same time: "
+                      + holder
+                      + " and "
+                      + next);
             }
             next = next == null || holder.first().isBefore(next.first()) ? holder : next;
           }
@@ -205,10 +211,10 @@ final class FencedResource {
         + parts.size()
         + " parts; "
         + refused.size()
-        + " woke from a pause and were refused by their token; "
+        + " holders resumed from a pause and wrote with an outdated token; "
         + runs.size()
         + " scheduled runs, "
         + runs.values().stream().filter(attempts -> attempts.size() > 1).count()
-        + " repeated with a higher token because their end was not stored";
+        + " of them repeated with a higher token because their completion was not stored";
   }
 }

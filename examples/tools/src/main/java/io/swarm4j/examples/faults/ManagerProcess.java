@@ -179,7 +179,7 @@ final class ManagerProcess implements AutoCloseable {
   }
 
   private Connection connection() {
-    return Objects.requireNonNull(connection, "it was never started");
+    return Objects.requireNonNull(connection, "the process was never started");
   }
 
   /** Sends the named signal, such as {@code STOP}, to the process. */

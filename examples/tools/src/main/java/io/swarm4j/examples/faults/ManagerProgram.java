@@ -87,7 +87,7 @@ final class ManagerProgram {
           node.swarm().configs().list().stream()
               .map(config -> config.spec().name())
               .collect(Collectors.joining(","));
-      default -> throw new IllegalArgumentException("what is " + words + "?");
+      default -> throw new IllegalArgumentException("unknown command " + words);
     };
   }
 }

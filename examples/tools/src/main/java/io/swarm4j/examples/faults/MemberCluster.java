@@ -278,7 +278,7 @@ public final class MemberCluster implements AutoCloseable {
     Instant asked = Instant.now();
     if (!process(number).terminate(TIMEOUT)) {
       throw new IllegalStateException(
-          name(number) + " has not ended " + TIMEOUT + " after SIGTERM");
+          name(number) + " did not exit within " + TIMEOUT + " of SIGTERM");
     }
     awaitTakeover(number, held, asked);
     return held.entrySet().stream()
@@ -330,9 +330,9 @@ public final class MemberCluster implements AutoCloseable {
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
-            "waited "
+            "timed out after "
                 + TIMEOUT
-                + " in vain for "
+                + " while waiting for "
                 + what
                 + "; the holders are "
                 + resource.holders());

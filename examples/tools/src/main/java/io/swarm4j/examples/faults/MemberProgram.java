@@ -166,7 +166,7 @@ final class MemberProgram {
                         .nodes()
                         .update(words[1], spec -> spec.withRole(Node.NodeRole.WORKER)));
         case "remove" -> done(() -> node.swarm().nodes().remove(words[1], false));
-        default -> "ERR what is " + words[0] + "?";
+        default -> "ERR unknown command " + words[0];
       };
     } catch (SwarmException refused) {
       return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');

@@ -15,21 +15,27 @@ import picocli.CommandLine.Option;
     name = "soak",
     mixinStandardHelpOptions = true,
     description =
-        "Updates, drains, pauses and loses nodes of a swarm, rotates a secret and deploys stacks"
-            + " while clients call and write. Counts failed requests and lost writes, and compares"
-            + " heap, threads, descriptors and disk with those after the first part.",
+        "Keeps a swarm busy while clients send requests and writes. It updates a service, drains,"
+            + " pauses and halts nodes, rotates a secret, and deploys stacks. Counts failed"
+            + " requests and lost writes. To find leaks, it compares heap, threads, file"
+            + " descriptors and disk use at the end with their values after the first fifth of the"
+            + " run.",
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:no request failed, no write was lost, nothing has grown",
-      "1:something did",
-      "2:wrong usage"
+      "0:no request failed, no write was lost, and resource use did not grow",
+      "1:a request failed, a write was lost, or resource use grew",
+      "2:invalid arguments"
     })
 public final class SoakCommand implements Callable<Integer> {
 
-  @Option(names = "--seconds", description = "For how long (default: ${DEFAULT-VALUE})")
+  @Option(
+      names = "--seconds",
+      description = "Minimum duration of the run in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds = 300;
 
-  @Option(names = "--seed", description = "What the order is drawn from (default: random)")
+  @Option(
+      names = "--seed",
+      description = "Seed for the random order of the operations (default: random).")
   private long seed = System.nanoTime() % 100_000;
 
   @Override

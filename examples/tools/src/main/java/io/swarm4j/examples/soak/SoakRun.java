@@ -116,7 +116,7 @@ final class SoakRun implements AutoCloseable {
                 Locale.ROOT,
                 "%s: %s after %.1f s",
                 done,
-                failed == 0 ? "all well" : failed + " requests failed",
+                failed == 0 ? "no request failed" : failed + " requests failed",
                 seconds(start)));
       }
       if (first == null && System.nanoTime() - begin >= time.toNanos() / 5) {
@@ -131,12 +131,13 @@ final class SoakRun implements AutoCloseable {
     List<String> grown = last.grownSince(before);
     log.accept(requests.report());
     log.accept(writes.report());
-    log.accept("after the first part: " + before);
+    log.accept("after the warm-up: " + before);
     log.accept("at the end:           " + last);
     log.accept(
         grown.isEmpty()
-            ? "no growth beyond the history of changes, which a new swarm fills"
-            : "has grown: " + String.join(", ", grown));
+            ? "no growth in resource use beyond the allowance for a new swarm's change history and"
+                + " log"
+            : "resource use grew: " + String.join(", ", grown));
     return requests.failed() == 0 && writes.lost() == 0 && grown.isEmpty();
   }
 
@@ -199,7 +200,7 @@ final class SoakRun implements AutoCloseable {
         if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
           throw unsure;
         }
-        log.accept("again: " + unsure.getMessage());
+        log.accept("retrying after: " + unsure.getMessage());
         Thread.sleep(RETRY_MILLIS);
       }
     }
@@ -248,7 +249,8 @@ final class SoakRun implements AutoCloseable {
     SecretSpec next = SecretSpec.of(SECRET, Long.toString(random.nextLong()));
     Rotation rotation = insist(() -> swarm.secrets().rotate(next, TIMEOUT));
     if (!rotation.isComplete()) {
-      throw new IllegalStateException("not rotated: " + rotation.unconfirmed());
+      throw new IllegalStateException(
+          "the rotation of the secret did not complete; unconfirmed: " + rotation.unconfirmed());
     }
     return "rotated " + SECRET;
   }

@@ -79,7 +79,11 @@ final class Writes implements AutoCloseable {
 
   synchronized String report() {
     return String.format(
-        Locale.ROOT, "%,d writes confirmed, %d of unknown fate, %d lost", written, unknown, lost);
+        Locale.ROOT,
+        "%,d writes confirmed, %d with an unknown outcome, %d lost",
+        written,
+        unknown,
+        lost);
   }
 
   @Override

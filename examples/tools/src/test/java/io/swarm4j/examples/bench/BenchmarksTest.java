@@ -39,7 +39,7 @@ class BenchmarksTest {
                 chosen, each -> each == Benchmark.LB ? List.of(Program.WRK.toString()) : List.of()))
         .containsExactly(
             "bench lb: needs /usr/bin/wrk (Debian package wrk)",
-            "bench: nothing was started; install what is missing, or name the others: start heap");
+            "bench: no benchmark was started; install what is missing, or run only these benchmarks: start heap");
     assertThat(BenchCommand.obstacles(chosen, each -> List.of())).isEmpty();
   }
 
