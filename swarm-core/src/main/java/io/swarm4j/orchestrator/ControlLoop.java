@@ -116,7 +116,7 @@ public final class ControlLoop implements AutoCloseable {
             result.completeExceptionally(new UnavailableException("the swarm is closed"));
           } else if (!leading) {
             result.completeExceptionally(
-                new UnavailableException("this manager does not lead the swarm; ask the leader"));
+                new UnavailableException("this manager does not lead the swarm; send the request to the leader"));
           } else {
             requests.add(new Request<>(request, actor, result));
             planTurn();
@@ -140,7 +140,7 @@ public final class ControlLoop implements AutoCloseable {
   public CompletionStage<@Nullable Void> offer(Consumer<Transaction> duty) {
     if (!leading || closed) {
       return CompletableFuture.failedFuture(
-          new UnavailableException("this manager does not lead the swarm; ask the leader"));
+          new UnavailableException("this manager does not lead the swarm; send the request to the leader"));
     }
     Duty accepted = new Duty(duty, new CompletableFuture<>());
     duties.add(accepted);

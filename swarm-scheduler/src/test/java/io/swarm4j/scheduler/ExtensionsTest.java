@@ -115,7 +115,7 @@ class ExtensionsTest {
           .extracting(ILoggingEvent::getFormattedMessage)
           .singleElement()
           .asString()
-          .contains("filter moody failed");
+          .contains("filter moody threw an exception");
     } finally {
       logger.detachAppender(log);
     }
