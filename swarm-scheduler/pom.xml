@@ -13,7 +13,7 @@
   <artifactId>swarm-scheduler</artifactId>
 
   <name>Swarm4J Scheduler</name>
-  <description>Which node runs which task, and why.</description>
+  <description>Chooses the node for each task, and explains why a task cannot be placed.</description>
 
   <properties>
     <module.name>io.swarm4j.scheduler</module.name>

@@ -14,7 +14,7 @@
   <artifactId>swarm-embedded</artifactId>
 
   <name>Swarm4J Embedded</name>
-  <description>A swarm in this JVM: the facade, compose files and the network.</description>
+  <description>Runs a whole swarm inside one JVM, with the Java API, compose files and a user-space network.</description>
 
   <properties>
     <module.name>io.swarm4j</module.name>

@@ -14,7 +14,7 @@
   <artifactId>swarm-engine</artifactId>
 
   <name>Swarm4J Engine</name>
-  <description>The Docker Engine API of a swarm, and the page that shows it.</description>
+  <description>Serves the Docker Engine API of a swarm, and a live web page.</description>
 
   <properties>
     <module.name>io.swarm4j.engine</module.name>

@@ -14,7 +14,7 @@
   <artifactId>swarm-images</artifactId>
 
   <name>Swarm4J Images</name>
-  <description>PostgreSQL, MySQL, MariaDB, Redis, Valkey, RabbitMQ and Kafka of this machine in place of their official images.</description>
+  <description>Runs the installed PostgreSQL, MySQL, MariaDB, Redis, Valkey, RabbitMQ or Kafka in place of its official image.</description>
 
   <properties>
     <module.name>io.swarm4j.images</module.name>

@@ -14,7 +14,7 @@
   <artifactId>swarm-jackson</artifactId>
 
   <name>Swarm4J Jackson</name>
-  <description>Services, tasks, nodes, specs and outcomes as JSON, by Jackson 2 and 3.</description>
+  <description>Reads and writes the types of Swarm4J as JSON, with Jackson 2 or 3.</description>
 
   <properties>
     <module.name>io.swarm4j.jackson</module.name>

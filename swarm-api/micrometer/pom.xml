@@ -14,7 +14,7 @@
   <artifactId>swarm-micrometer</artifactId>
 
   <name>Swarm4J Micrometer</name>
-  <description>The metrics of a swarm, for any registry of Micrometer.</description>
+  <description>Publishes the metrics of a swarm to a Micrometer registry.</description>
 
   <properties>
     <module.name>io.swarm4j.micrometer</module.name>

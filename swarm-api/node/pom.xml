@@ -14,7 +14,7 @@
   <artifactId>swarm-node</artifactId>
 
   <name>Swarm4J Node</name>
-  <description>Swarms of several machines: managers that replicate, workers that join.</description>
+  <description>Runs a manager or a worker of a swarm that spans several machines.</description>
 
   <properties>
     <module.name>io.swarm4j.node</module.name>

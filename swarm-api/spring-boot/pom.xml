@@ -14,7 +14,7 @@
   <artifactId>swarm4j-spring-boot-starter</artifactId>
 
   <name>Swarm4J Spring Boot Starter</name>
-  <description>A swarm as a bean of a Spring Boot application, 3.5 or 4.</description>
+  <description>Runs a swarm as a bean of an application with Spring Boot 3.5 or 4.</description>
 
   <properties>
     <module.name>io.swarm4j.spring</module.name>
