@@ -258,8 +258,8 @@ public final class Agent implements AutoCloseable {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
       for (TaskRun run : runs.values()) {
-        // For unassigned and abandoned tasks, the leader's status is more accurate than the
-        // agent's.
+        // Reports only tasks that are assigned and not abandoned. For the other tasks, the leader's
+        // status is more accurate than the agent's.
         if (run.isAssigned() && !run.isAbandoned()) {
           reporter.add(run.id(), run.status());
         }
@@ -360,7 +360,8 @@ public final class Agent implements AutoCloseable {
     Set<TaskId> wanted = new HashSet<>();
     assignments.forEach(assignment -> wanted.add(assignment.task().id()));
     Set<TaskId> unwanted = new LinkedHashSet<>(runs.keySet());
-    // Tasks that ended before this run of the node have no TaskRun.
+    // Also removes tasks that ended before this node process started. They have no TaskRun, and
+    // appear only in the map of networks.
     unwanted.addAll(networks.keySet());
     unwanted.removeAll(wanted);
     unwanted.forEach(this::remove);
@@ -386,7 +387,8 @@ public final class Agent implements AutoCloseable {
       fencing.release(run);
     }
     if (runs.containsKey(run.id())) {
-      // An adopted container is reported only after the leader has assigned its task.
+      // Reports a task only after the leader has assigned it. A container that the agent found
+      // running after a restart has no assignment at first.
       if (run.isAssigned()) {
         reporter.add(run.id(), run.status());
       }

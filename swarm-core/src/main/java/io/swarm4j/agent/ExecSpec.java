@@ -44,7 +44,10 @@ public record ExecSpec(
     boolean processes)
     implements ExecSpecBuilder.With {
 
-  /** Creates the spec of an ordinary command, with {@code processes} set to false. */
+  /**
+   * Creates a spec that runs the command, rather than listing the task's processes. The component
+   * {@code processes} is false.
+   */
   public ExecSpec(
       List<String> command,
       Map<String, String> env,

@@ -68,7 +68,8 @@ final class Fencing {
   }
 
   /**
-   * Moves the lease timers to a separate loop. This must be called before the first task starts.
+   * Moves the timers that stop tasks when their leases expire to a separate loop. This must be
+   * called before the first task starts.
    */
   void watchOn(Loop newWatchdog) {
     watchdog = newWatchdog;
@@ -80,12 +81,13 @@ final class Fencing {
   }
 
   /**
-   * Renews all leases because the leader has acknowledged a registration or heartbeat.
+   * Renews the leases of all tasks, because the leader has acknowledged a registration or
+   * heartbeat.
    *
    * @param sent the time at which this node sent the acknowledged message
    * @param unconfirmed how long ago a majority last confirmed the leader, or null if the leader
-   *     does not say. The leader may have been replaced during that time, so it is deducted from
-   *     the leases of fenced tasks
+   *     does not say. The leader may have been replaced during that time, so the time is deducted
+   *     from the leases of fenced tasks, which must never overlap with their replacements
    */
   void renew(NodeTiming told, MonotonicTime sent, @Nullable Duration unconfirmed) {
     timing = told;
@@ -95,7 +97,10 @@ final class Fencing {
     guards.values().forEach(Guard::renew);
   }
 
-  /** Retries the start of the fenced tasks that {@link #admit} has held back. */
+  /**
+   * Retries the start of the tasks that {@link #admit} has held back. These are fenced tasks, which
+   * may run only while the node holds a lease for them.
+   */
   void resume() {
     List<TaskRun> again = List.copyOf(waiting);
     waiting.clear();
@@ -122,8 +127,11 @@ final class Fencing {
   }
 
   /**
-   * Gives a task a lease after an assignment, if the task needs one and has none yet. This covers
-   * tasks with a {@code StopAfter} policy, and fenced tasks that were adopted while running and so
+   * Gives an assigned task a lease, which limits how long it may run without contact to the leader,
+   * if it needs one and has none yet.
+   *
+   * <p>This covers tasks with a {@code StopAfter} policy. It also covers fenced tasks (which must
+   * never overlap with their replacement) that the agent found already running, and that therefore
    * never passed {@link #admit}.
    */
   void assigned(TaskRun run) {

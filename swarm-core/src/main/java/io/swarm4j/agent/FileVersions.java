@@ -31,7 +31,8 @@ final class FileVersions {
   }
 
   /**
-   * Returns the versions that the task has after {@code news} have replaced their older versions.
+   * Returns the secret and config versions that a task has after the files in {@code news} have
+   * replaced their older versions.
    */
   static List<PayloadVersion> after(List<PayloadVersion> inPlace, List<TaskFile> news) {
     List<PayloadVersion> fresh = TaskFile.versions(news);

@@ -335,8 +335,8 @@ final class ManagerConnection {
 
   private void registered(ToNode.Registered registered) {
     if (registered.term() < latestTerm) {
-      // This leader has been deposed, and may not know that its successor has moved this node's
-      // tasks.
+      // Drops the connection, because this leader has been deposed and may not know that its
+      // successor has moved this node's tasks.
       lost(
           connection,
           "the manager leads in term "

@@ -210,7 +210,10 @@ final class NodeMeter {
     }
   }
 
-  /** Returns the usage totals that this node keeps for the next leader. */
+  /**
+   * Returns the resource usage totals that the leader has not stored yet. This node keeps them so
+   * that they survive a change of leader.
+   */
   List<Sample> remembered() {
     return remembered.values().stream().map(Remembered::totals).toList();
   }

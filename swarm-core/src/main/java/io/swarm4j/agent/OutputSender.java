@@ -36,7 +36,7 @@ final class OutputSender<T> {
   private boolean planned;
   private boolean closed;
 
-  /** A control message that must be sent after the given number of pieces. */
+  /** A control message that must be sent after the given number of output chunks. */
   private record Mark(long after, FromTask message) {}
 
   OutputSender(
@@ -77,8 +77,8 @@ final class OutputSender<T> {
   }
 
   /**
-   * Queues a control message to be sent after all pieces that were queued so far. The message needs
-   * no credit.
+   * Queues a control message to be sent after all output that was queued so far. The message needs
+   * no flow-control credit.
    */
   void mark(FromTask message) {
     lock.lock();

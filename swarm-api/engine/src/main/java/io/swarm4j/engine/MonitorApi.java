@@ -44,7 +44,8 @@ public final class MonitorApi implements AutoCloseable {
 
   private MonitorApi(NodeSeat seat, Listen.Tcp listen, @Nullable Supplier<String> metrics) {
     routes = new MonitorRoutes(seat, metrics);
-    // With TLS, the server certificate already restricts the host names that clients can use.
+    // Checks the Host header only without TLS. With TLS, the server certificate already restricts
+    // the host names that clients can use.
     originGuard = listen.tls() == null ? new OriginGuard(Set.of(seat.hostname())) : null;
     dashboard = new PerSwarm<>(seat, swarm -> Dashboard.withoutOutput(Access.allScopes(swarm)));
     server =

@@ -34,7 +34,10 @@ final class ExternalServers {
 
   private ExternalServers() {}
 
-  /** Registers a forwarder for each mapped service, and returns the stack that uses them. */
+  /**
+   * Registers a forwarding image for each service that {@link SwarmSetup#externalServers} maps to
+   * an external server. Returns the stack in which those services run the forwarding images.
+   */
   static StackFile apply(StackFile file, SwarmSetup setup, Swarm.Builder builder) {
     ExternalServers mapped = new ExternalServers();
     String place = setup.getClass().getSimpleName() + ".externalServers()";

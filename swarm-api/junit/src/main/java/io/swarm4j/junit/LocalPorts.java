@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
  * services get the same one.
  */
 final class LocalPorts implements AutoCloseable {
-  /** Tells a task the pairs {@code FIXED=FREE}, for servers that advertise their published port. */
+  /**
+   * The environment variable that gives a task the pairs {@code FIXED=FREE} of each fixed published
+   * port and the free port that replaces it. Servers that advertise their published port need this.
+   */
   private static final String MOVED_PORTS = "SWARM_MOVED_PORTS";
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(" + ServicePort.SYNTAX + ")}");
@@ -68,7 +71,9 @@ final class LocalPorts implements AutoCloseable {
                 List.of()));
       }
     }
-    Map<Integer, Integer> moved = new TreeMap<>(); // TCP and UDP keep a common number
+    // Maps each fixed port number to one free number, so that TCP and UDP ports with the same
+    // number keep a common number.
+    Map<Integer, Integer> moved = new TreeMap<>();
     ports.replaceAll(
         port -> {
           if (port.published() != 0) {
@@ -132,7 +137,7 @@ final class LocalPorts implements AutoCloseable {
         .published();
   }
 
-  /** Frees the chosen ports for the swarm. */
+  /** Closes the sockets that reserved the chosen ports, so that the swarm can bind those ports. */
   @Override
   public void close() {
     reserved.forEach(Closeables::quietly);

@@ -99,7 +99,8 @@ final class RealSwarm implements AutoCloseable {
     }
     try {
       if (onLocalhost) {
-        // A shared swarm keeps its ports until the run ends, so no other test may wait for them.
+        // Registers the ports of a shared swarm under the root context. Such a swarm keeps its
+        // ports until the test run ends, so no other test may wait for them.
         ExtensionContext holder = test.shared() ? context.getRoot() : context;
         started.ports.acquire(stack.orElseThrow(), holder.getUniqueId());
       }

@@ -27,7 +27,8 @@ final class SpringContexts implements ContextCustomizerFactory {
       if (test != null && test.shared()) {
         return new OfSwarm(SharedSwarm.key(test, type));
       } else if (test != null) {
-        // Without properties, the addresses are fixed, and a cached context can connect again.
+        // Gives the class its own Spring context only if it sets properties. Otherwise the
+        // addresses are fixed, so a cached context can connect to the new swarm.
         return test.properties().length == 0 ? null : new OfSwarm(type);
       }
     }

@@ -111,10 +111,11 @@ public final class SwarmAssertions {
   }
 
   /**
-   * Starts checking all invariants of the engine after each change to a swarm.
+   * Starts checking the orchestrator's consistency rules (its invariants) after each change to a
+   * swarm.
    *
    * @param swarm the swarm under test
-   * @return a watch that throws an {@link AssertionError} when it is closed if an invariant was
+   * @return a watch whose {@code close} method throws an {@link AssertionError} if an invariant was
    *     violated
    */
   public static SoundnessWatch watchSoundness(Swarm swarm) {

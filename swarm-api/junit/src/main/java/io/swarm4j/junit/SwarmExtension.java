@@ -149,7 +149,9 @@ public final class SwarmExtension
     try {
       own = context.getStore(NAMESPACE).remove(context.getUniqueId(), ClassUse.class);
     } catch (RuntimeException neverStarted) {
-      return; // The store rethrows the failure of the start, which has already been reported.
+      // The swarm never started. JUnit's store rethrows that failure, which is ignored because it
+      // has already been reported.
+      return;
     }
     if (own != null) {
       try (own) {

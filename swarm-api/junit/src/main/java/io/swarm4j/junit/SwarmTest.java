@@ -276,8 +276,9 @@ public @interface SwarmTest {
     String[] command() default {};
 
     /**
-     * An image whose {@link io.swarm4j.StandIn} also serves this image, such as {@code postgres:16}
-     * for {@code pgvector/pgvector}.
+     * The name of another image whose locally installed substitute ({@link io.swarm4j.StandIn})
+     * also runs in place of this image. For example, use {@code postgres:16} for {@code
+     * pgvector/pgvector}.
      *
      * @return the image that has a stand-in
      * @since 0.5.0

@@ -65,7 +65,10 @@ final class TaskMeters {
         : reason.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 
-  /** Discards the recorded task losses, before the whole state is read again. */
+  /**
+   * Forgets which tasks have ended unexpectedly and await a replacement. This is called before the
+   * whole state is read again.
+   */
   void reset() {
     losses.clear();
   }

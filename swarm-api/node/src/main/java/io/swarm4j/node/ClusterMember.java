@@ -312,8 +312,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           List<String> addresses = MemberLists.resolve(members);
           MemberNode member = node.member();
           if (member != null) {
-            // This lets the node find the managers even if all their addresses have changed at
-            // once.
+            // Passes the resolved member addresses to the node, so that it finds the managers even
+            // if all their addresses have changed at once.
             member.alsoTry(addresses);
           }
           return addresses;
@@ -469,7 +469,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ManagerPart part = manager();
     if (part != null
         && MemberReplacement.surplus(part.view(), members, settings.time().now()) != null) {
-      var unused = // A failed release is retried, so the result can be ignored.
+      // Ignores the result, because a failed attempt to demote the surplus manager is retried.
+      var unused =
           part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
     }
   }
@@ -530,7 +531,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
         || !MemberReplacement.isReplaced(part.view(), asker)) {
       return CompletableFuture.completedFuture(new Reply(own, null));
     }
-    // Catch up first, because a deposed leader may not know the asking node yet.
+    // Catches up with the log before it reports that the asking node was replaced, because a
+    // deposed leader may not know that node yet.
     return part.caughtUp()
         .thenApply(
             now ->

@@ -22,16 +22,16 @@ final class Rehearsal {
   private static final CountDownLatch OVER = new CountDownLatch(1);
 
   /**
-   * The delay before preloading starts. A program that creates or joins a swarm within this time
-   * would gain nothing from preloading, so it is skipped.
+   * The delay before the certificate and TLS classes are preloaded. Preloading is skipped if the
+   * program creates or joins a swarm within this time, because it would gain nothing.
    */
   private static final long PAUSE_MILLIS = 200;
 
   private Rehearsal() {}
 
   /**
-   * Starts preloading on a background thread, at most once per JVM. The certificates and TLS
-   * contexts that it creates are discarded.
+   * Starts preloading the certificate and TLS classes on a background thread, at most once per JVM.
+   * The certificates and TLS contexts that are created for this purpose are discarded.
    */
   static void begin(NodeSettings settings) {
     if (!BEGUN.getAndSet(true)) {
@@ -41,8 +41,8 @@ final class Rehearsal {
   }
 
   /**
-   * Cancels preloading if it has not started yet. Called when the node creates, joins or resumes a
-   * swarm, which loads the same classes anyway.
+   * Cancels the preloading of the certificate and TLS classes if it has not started yet. Called
+   * when the node creates, joins or resumes a swarm, which loads the same classes anyway.
    */
   static void end() {
     OVER.countDown();

@@ -80,7 +80,8 @@ final class Cgroups {
       for (String controller : parts[1].split(",")) {
         Path mount = root.resolve(controller);
         Path group = mount.resolve(parts[2].substring(1));
-        // Inside a container, the process's own group is the root of the mount.
+        // Falls back to the root of the mount, because inside a container that root is the
+        // process's own control group.
         Path existing = Files.isDirectory(group) ? group : mount;
         if (CONTROLLERS.contains(controller) && Files.isWritable(existing)) {
           found.put(controller, existing);

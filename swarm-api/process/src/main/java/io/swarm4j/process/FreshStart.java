@@ -41,7 +41,12 @@ final class FreshStart {
   private final LimitMark limitMark = new LimitMark();
   private @Nullable List<String> reset;
 
-  /** Returns the command prefix for a process of the task that has the given process marker. */
+  /**
+   * Returns the words to put before a task's command, so that the process starts in its own session
+   * and with default signal handling.
+   *
+   * @param mark the marker that identifies the task's processes
+   */
   List<String> words(String mark) {
     List<String> words = new ArrayList<>();
     if (ProcFs.ignoresSignals()) {

@@ -121,12 +121,14 @@ final class KnownPorts {
   }
 
   /**
-   * The same text with each {@code host:port} as it is reached from here. In a Compose project,
-   * hosts without a port are replaced, too, and {@code localhost} beside the task is the task.
+   * Returns the text with each {@code host:port} replaced by the address at which this machine
+   * reaches it. In a Compose project, host names without a port are replaced too. In an additional
+   * command of such a task, {@code localhost} is replaced by the task's address.
    *
-   * @param origin what a message calls the text
-   * @param before the name of its variable, or the argument before it
-   * @param beside whether it is for a further command, such as a health check
+   * @param origin the description of the text in error messages
+   * @param before the name of the variable that holds the text, or the argument that precedes the
+   *     text
+   * @param beside whether the text belongs to an additional command, such as a health check
    */
   String translate(String origin, String before, String text, boolean beside) {
     noteLiterals(origin, text);
@@ -136,7 +138,8 @@ final class KnownPorts {
     String reached =
         HOST_AND_PORT.matcher(text).replaceAll(found -> reached(origin, found, beside));
     if (!project || shared != null) {
-      // If all tasks share one address, a host name without a port cannot be translated.
+      // Leaves host names without a port unchanged outside a Compose project. They also cannot be
+      // translated if all tasks share one address.
       return reached;
     } else if (BEFORE_HOST.matcher(before).matches() && reached.matches(NAME)) {
       reached = address(origin, reached);
@@ -146,7 +149,8 @@ final class KnownPorts {
   }
 
   /**
-   * The addresses that texts have given to the task so far, with port 0 for any, and which text.
+   * Returns the addresses that the task's arguments and variables have mentioned so far, each with
+   * a description of where it occurred. Port 0 stands for any port.
    */
   Map<InetSocketAddress, String> given() {
     return Map.copyOf(given);

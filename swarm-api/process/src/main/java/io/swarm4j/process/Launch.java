@@ -159,7 +159,10 @@ final class Launch {
         .toList();
   }
 
-  /** Names an argument by its position, because its value may be a secret. */
+  /**
+   * Returns the description of a command-line argument for error messages. The description gives
+   * the argument's position, because its value may be a secret.
+   */
   private String origin(List<String> words, int index, boolean beside) {
     if (beside) {
       return "argument " + index + " of its health check or of an exec command";

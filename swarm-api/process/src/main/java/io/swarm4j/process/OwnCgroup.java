@@ -35,7 +35,9 @@ final class OwnCgroup {
     } else if (!Files.isWritable(group)) {
       return Optional.empty();
     } else if (!Files.exists(group.resolve("cgroup.type"))) {
-      return Optional.of(group); // The root group may contain both processes and child groups.
+      // The JVM need not move, because the root control group may contain both processes and child
+      // groups.
+      return Optional.of(group);
     }
     List<String> present = Files.readAllLines(group.resolve(PROCESSES));
     if (belongsToSystemd(group) || !ownProcesses().containsAll(present)) {

@@ -201,7 +201,8 @@ final class ProcFs {
       return Optional.empty();
     }
     String[] fields = text.substring(name + 2).split(" ");
-    // The state describes only the main thread, so other threads may still be running.
+    // A zombie state describes only the main thread, so the process counts as exited only if it has
+    // no other threads.
     boolean dead = fields[0].equals("Z") || fields[0].equals("X");
     return dead && Integer.parseInt(fields[THREADS]) <= 1 ? Optional.empty() : Optional.of(fields);
   }

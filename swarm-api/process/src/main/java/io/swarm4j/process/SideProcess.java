@@ -72,7 +72,8 @@ final class SideProcess {
     }
     Process process = builder.get().start();
     if (!leader.isAlive()) {
-      // The task has exited, and its cleanup may have run before this process existed.
+      // Ends the new process here, because the task has exited and its cleanup may have run before
+      // this process existed.
       end(process);
     }
     if (terminal != null) {

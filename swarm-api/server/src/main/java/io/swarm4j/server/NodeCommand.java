@@ -315,8 +315,8 @@ public class NodeCommand implements Callable<Integer> {
     if (entry != null && entry.join != null) {
       builder.managers(List.of(entry.join.get(1)));
     }
-    // Null selects Docker's timing, even with --members, for which the builder has a different
-    // default.
+    // Sets the failover time even if it is null. Null selects Docker's timing, and overrides the
+    // different default that the builder has with --members.
     builder.failover(failover);
     Consumer<SwarmNodeBuilder> members = members();
     if (members != null) {

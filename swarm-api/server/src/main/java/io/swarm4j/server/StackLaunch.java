@@ -64,7 +64,8 @@ public record StackLaunch(
       }
       for (PortSpec port : service.endpoint().ports()) {
         Set<String> hosts =
-            // On macOS, localhost is also the address of every node.
+            // Uses a set to list localhost only once, because on macOS localhost is also the
+            // address of every node.
             new LinkedHashSet<>(List.of(LOCALHOST));
         hosts.addAll(swarm.nodeAddresses().values());
         hosts.removeIf(

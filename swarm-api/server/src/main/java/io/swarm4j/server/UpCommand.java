@@ -132,7 +132,8 @@ final class UpCommand implements Callable<Integer> {
                   : NodeSocket.serve(
                       engine, node, seat, metrics, runtime.engine(JvmImages.NONE), forTasks, out);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
-        // The shutdown may have been requested before the node existed.
+        // Checks for a shutdown request before deploying, because the request may have arrived
+        // before the node existed.
         if (stack != null && !signal.isAsked()) {
           StackLaunch launch =
               new StackLaunch(node.swarm(), out, TIMEOUT, UnaryOperator.identity());

@@ -32,12 +32,12 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Declares the annotated methods of Spring beans as workers, and lets them run only while the beans
- * are ready.
+ * Registers the Spring bean methods that are annotated as singletons, shards or jobs with the
+ * swarm, and lets them run only while the beans are ready.
  *
  * <p>The methods are found from the types of the beans, before any bean is created. A bean with
- * workers can therefore inject the swarm, and a cluster member never joins without its
- * declarations.
+ * such methods can therefore inject the swarm, and a cluster member never joins before its methods
+ * are registered.
  */
 @Configuration(proxyBeanMethods = false)
 @Lazy(false)
@@ -45,8 +45,8 @@ final class BeanWorkers
     implements SmartInitializingSingleton, SmartLifecycle, ApplicationListener<ContextClosedEvent> {
 
   /**
-   * The lifecycle phase, chosen so that workers start before the web server and stop after it, but
-   * start after connection pools and stop before them.
+   * The Spring lifecycle phase of the application's singletons, shards and jobs. They start before
+   * the web server and stop after it, but start after connection pools and stop before them.
    */
   private static final int PHASE = DEFAULT_PHASE - 4096;
 
@@ -105,15 +105,16 @@ final class BeanWorkers
     try {
       return List.copyOf(MethodIntrospector.selectMethods(type, filter));
     } catch (IllegalStateException | LinkageError unresolvable) {
-      // The bean belongs to a library, and its methods refer to a missing optional dependency.
+      // Skips a class whose methods cannot be inspected. This happens for a library's bean whose
+      // methods refer to a missing optional dependency.
       return List.of();
     }
   }
 
   /**
-   * Checks the properties, and fails the start if a worker annotation would have no effect. This
-   * check runs now because the actual classes of the beans are known only after they have been
-   * created.
+   * Checks the {@code swarm4j} properties, and fails the start if an annotation such as
+   * {@code @Singleton} or {@code @Job} would have no effect. This check runs now because the actual
+   * classes of the beans are known only after they have been created.
    */
   @Override
   public void afterSingletonsInstantiated() {
@@ -167,8 +168,9 @@ final class BeanWorkers
   }
 
   /**
-   * Stops the workers if the context is closing, so that they end before any bean is destroyed. A
-   * context that is only stopped or paused keeps its swarm running.
+   * Stops the application's singletons, shards and jobs if the Spring context is closing, so that
+   * they end before any bean is destroyed. A context that is only stopped or paused keeps its swarm
+   * running.
    */
   @Override
   public void stop() {
@@ -197,8 +199,8 @@ final class BeanWorkers
   }
 
   /**
-   * Checks whether the application has declared any workers, through annotations or through {@link
-   * Workers} beans.
+   * Checks whether the application has declared any singletons, shards or jobs, through annotations
+   * or through {@link Workers} beans.
    */
   boolean hasWorkers() {
     return declared != null

@@ -35,7 +35,7 @@ public @interface Cron {
   /**
    * The schedule, with six fields as in Spring's {@code @Scheduled} or with five fields as in
    * {@code crontab}. The value may be a property placeholder. The value {@code -} disables the
-   * worker.
+   * scheduled job.
    *
    * @return the cron expression
    */
@@ -50,7 +50,7 @@ public @interface Cron {
   String zone() default "UTC";
 
   /**
-   * The name of the worker and of its job in the swarm.
+   * The name of the scheduled job, under which it appears in the swarm.
    *
    * @return the name, or an empty string to use the name of the method
    */

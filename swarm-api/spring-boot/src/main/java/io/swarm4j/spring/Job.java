@@ -44,7 +44,7 @@ public @interface Job {
   String[] parameters() default {};
 
   /**
-   * The name of the worker and of its job in the swarm.
+   * The name of the job, under which it appears in the swarm and is called.
    *
    * @return the name, or an empty string to use the name of the method
    */

@@ -106,7 +106,8 @@ final class PropertyCheck {
     }
     Optional<String> meant = Nearest.setting(key, KNOWN);
     if (meant.isEmpty() && key.contains(".")) {
-      // The property may be nested one level too deep.
+      // Tries again without the first segment, because the property may be nested one level too
+      // deep.
       meant = Nearest.setting(key.substring(key.indexOf('.') + 1), KNOWN);
     }
     return meant.isPresent() || !fromSystem

@@ -128,7 +128,8 @@ class SwarmClusterAutoConfiguration {
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     try {
       return builder.start();
-      // The advertised address is validated only at the start, because it may name an interface.
+      // Attributes an invalid advertised address to its Spring property here. The address is
+      // validated only when the node starts, because it may name an interface.
     } catch (InvalidSpecException refused) {
       boolean own =
           refused.faults().stream().anyMatch(each -> each.value().equals(cluster.advertise()));

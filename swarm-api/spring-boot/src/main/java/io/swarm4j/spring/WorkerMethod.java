@@ -51,10 +51,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   private final List<String> parameters;
 
   /**
-   * Validates a method that has a worker annotation.
+   * Validates a bean method that is annotated as a singleton, shard or job.
    *
    * @param started a latch that opens when the application's beans are ready
-   * @throws BeanInitializationException if the method cannot be a worker
+   * @throws BeanInitializationException if the method is not suitable for its annotation
    */
   WorkerMethod(
       ConfigurableListableBeanFactory beans, CountDownLatch started, String bean, Method method) {
@@ -89,8 +89,8 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   }
 
   /**
-   * Returns the worker annotations of a method, including those that are present as
-   * meta-annotations.
+   * Returns the annotations that declare a method as a singleton, shard or job, including those
+   * that are present as meta-annotations.
    */
   static List<Annotation> annotations(Method method) {
     return ANNOTATIONS.stream()

@@ -153,8 +153,8 @@ final class StreamRelay implements RelayLoop.Relay {
     }
 
     /**
-     * Reads from the peer's socket once. Reading only once per turn keeps a bulk transfer from
-     * starving other connections.
+     * Reads from the peer's socket once. Reading only once per iteration of the relay loop keeps a
+     * bulk transfer from starving other connections.
      */
     void read() {
       if (channel == null || !channel.isConnected() || inputEnded || sent.isFull()) {

@@ -362,7 +362,8 @@ public final class HistoryWords {
   }
 
   /**
-   * Returns the claims that the volume version {@code one} has and the version {@code other} lacks.
+   * Returns the claims (reservations by service slots) that are in the volume version {@code one}
+   * but not in the version {@code other}.
    */
   private static List<Volume.Claim> without(@Nullable Volume one, @Nullable Volume other) {
     Set<Volume.Claim> others = other == null ? Set.of() : Set.copyOf(other.claims());

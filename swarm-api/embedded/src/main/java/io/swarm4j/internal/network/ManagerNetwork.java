@@ -27,7 +27,8 @@ public interface ManagerNetwork extends NetworkAccess, AutoCloseable {
 
   /**
    * Returns the additional time after which the last node of a large swarm is assumed to have
-   * received a change. It covers one batching pause and the same time again for sending.
+   * received a network change. It consists of the pause in which the leader batches changes, and
+   * the same time again for sending.
    */
   static Duration fanOut(State state) {
     return PAUSE_PER_NODE.multipliedBy(2L * state.nodes().size());

@@ -65,8 +65,8 @@ public final class NodeNetworks implements ManagerNetwork {
   }
 
   /**
-   * Returns the constraints that the given data planes place on networks. Blocks while it reads the
-   * routing tables of their hosts.
+   * Returns the constraints that the given data planes place on the swarm's networks. Blocks while
+   * it reads the routing tables of the machines on which the data planes run.
    */
   static NetworkSurroundings around(List<NodeNetwork> planes) {
     return new NetworkSurroundings(

@@ -167,7 +167,8 @@ public final class DryRun implements AutoCloseable {
         inTime
             ? List.of()
             : leavingTasks().from(node(before.id())).stream()
-                // A drain with a zero timeout has already told all tasks to stop.
+                // Omits tasks that are already stopping, because a drain with a zero timeout has
+                // told all tasks to stop.
                 .filter(task -> task.stage() != Stage.ENDING)
                 .toList();
     time.runUntil(() -> isLeft(before.id()), HORIZON);

@@ -60,7 +60,8 @@ public final class RebalancePlanner {
   }
 
   private static ServiceMoves service(Service service, List<Step> steps) {
-    // The sort is stable, so each start stays before its stop.
+    // Sorts the steps by slot. The sort is stable, so the start of a new task stays before the stop
+    // of the task that it replaces.
     steps.sort(Comparator.comparing(Step::slot));
     ServiceSpec spec = service.spec();
     int wanted = spec.mode() instanceof ServiceMode.Replicated mode ? mode.replicas() : 0;

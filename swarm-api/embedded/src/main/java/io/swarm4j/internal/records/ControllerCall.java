@@ -114,7 +114,7 @@ public final class ControllerCall {
     } catch (Throwable failure) {
       result.completeExceptionally(failure);
       if (virtual != null && failure instanceof AssertionError broken) {
-        throw broken; // A failed assertion must fail the test.
+        throw broken; // Rethrows an assertion error under virtual time, so that it fails the test.
       }
     }
   }
@@ -173,8 +173,8 @@ public final class ControllerCall {
   }
 
   /**
-   * Returns the kind of objects that the call changed. The value is valid once the call has
-   * succeeded.
+   * Returns whether the controller call changed nothing, only records, or other objects such as
+   * services. The value is valid once the call has succeeded.
    */
   Effect effect() {
     return effect;

@@ -12,8 +12,9 @@ import java.time.Duration;
  */
 final class ControllerFeedback {
   /**
-   * A feedback loop is considered over if no call has continued it for this long after the last
-   * pause.
+   * A feedback loop is a series of controller calls that are triggered by the controller's own
+   * writes. The loop counts as over if no such call occurs for this long after the controller's
+   * last pause.
    */
   static final Duration CALM = Duration.ofMinutes(1);
 
@@ -50,7 +51,10 @@ final class ControllerFeedback {
   private int calls;
   private Duration pause = Duration.ZERO;
 
-  /** Records a finished controller call, and returns whether the call continues a feedback loop. */
+  /**
+   * Records a finished controller call, and returns whether the call continues a feedback loop, in
+   * which the controller's own writes keep triggering it.
+   */
   boolean continues(Cause cause, Effect effect) {
     if (cause == Cause.TIMER
         || effect == Effect.NONE

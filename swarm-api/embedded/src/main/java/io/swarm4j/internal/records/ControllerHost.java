@@ -62,7 +62,7 @@ public final class ControllerHost implements Controller.Registration {
       ScopeId scope = records.host().scopeId();
       View view = state.known();
       if (scope != null && view.revision() > since && view.scope(scope) == null) {
-        close(); // The controller's scope has been deleted.
+        close(); // Stops the controller, because its scope has been deleted.
         return;
       }
       Manager leader = state.isLeading() && state.isLed() ? state.manager() : null;

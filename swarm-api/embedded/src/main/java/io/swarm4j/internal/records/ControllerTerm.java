@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the calls of a user's controller during one leadership term of one manager.
+ * Schedules the calls of a user's controller during one leadership term of one manager. A
+ * controller is application code that reacts to changes of stored records.
  *
- * <p>The term watches the state, and calls the controller for a record whenever the record or an
+ * <p>This class watches the state, and calls the controller for a record whenever the record or an
  * object that it owns changes. Each record has at most one call in progress, and changes during
  * that call are coalesced into a single further call. Failed calls are retried with exponential
  * backoff. None of this state is persisted, so a new term begins by calling the controller for
@@ -171,8 +172,9 @@ final class ControllerTerm {
     }
 
     /**
-     * Schedules a controller call after this record or an object that it owns has changed. A record
-     * change by another writer is new input, so it resets the detection of feedback loops.
+     * Schedules a controller call after this record or an object that it owns has changed. If a
+     * writer other than the controller changed the record, the count of calls that the controller
+     * has triggered itself is reset.
      */
     void changed(long revision, boolean ofRecord) {
       boolean own = revision == ownRevision || (call != null && revision == call.revision());

@@ -43,8 +43,9 @@ final class Draft {
   private static final int MAX_BYTES = 1 << 20;
 
   /**
-   * A deferred write, which runs in the committing transaction and is not yet confined to the scope
-   * that it writes to.
+   * A write that the user's transaction function has requested, and that runs later in the
+   * committing transaction. The step receives a transaction that is not yet confined to the step's
+   * scope.
    */
   interface Step {
     void run(Transaction tx, Ids ids, ImagePins pins);
@@ -148,7 +149,9 @@ final class Draft {
     targets.add(target);
     writesIn(target.scope());
     steps.add(step);
-    String named = Actor.current(); // The user's function may act on behalf of another caller.
+    // Records the current actor as the author of the writes, because the user's function may act on
+    // behalf of another caller.
+    String named = Actor.current();
     context = named.isEmpty() ? context : context.as(named);
   }
 

@@ -157,7 +157,7 @@ public final class Owners implements Reconciler {
       StoreObject object = tx.object(id);
       RecordId owner = object == null ? null : object.meta().owner();
       if (owner == null || tx.record(owner) != null) {
-        continue; // The object has been deleted or has a new owner.
+        continue; // Skips an object that has been deleted or has a new owner.
       }
       if (used.contains(id)) {
         waiting.computeIfAbsent(scope, key -> new LinkedHashSet<>()).add(id);

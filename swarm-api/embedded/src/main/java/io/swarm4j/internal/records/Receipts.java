@@ -47,13 +47,17 @@ public final class Receipts implements Reconciler {
   private final int most;
 
   /**
-   * The expiry time of each receipt, grouped by scope and kind, and ordered from oldest to newest.
+   * The expiry time of each receipt (the stored record that a transaction was committed), grouped
+   * by scope and kind, and ordered from oldest to newest.
    */
   private final Map<Queue, Map<RecordId, Instant>> queues = new LinkedHashMap<>();
 
   private int count;
 
-  /** The highest revision of a receipt that this leader has deleted. */
+  /**
+   * The highest revision of any receipt (the stored record that a transaction was committed) that
+   * this leader has deleted.
+   */
   private long deletedUpTo;
 
   private @Nullable Control control;
@@ -98,8 +102,9 @@ public final class Receipts implements Reconciler {
     }
     if (count > most) {
       Queue longest = longest();
-      // The excess is at most the number of receipts that this transaction added, so the deletions
-      // fit into the same transaction.
+      // Deletes the oldest receipts (records of committed transactions) while there are too many.
+      // The excess is at most the number that this transaction added, so the deletions fit into the
+      // same transaction.
       while (count > most && queues.containsKey(longest)) {
         deleteOldest(longest, tx);
       }

@@ -90,7 +90,9 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
       gone.remove(record.name());
       Meta before = reported.get(record.name());
       if (before != null && !before.createdAt().equals(record.meta().createdAt())) {
-        report(record.name(), null); // The record was removed and created again during the gap.
+        // Reports a removal first, because the record was removed and created again while it was
+        // not being watched.
+        report(record.name(), null);
       }
       if (before == null || before.version() != record.meta().version()) {
         report(record.name(), record);

@@ -209,8 +209,12 @@ public final class TransactCall {
   }
 
   /**
-   * Returns whether this manager must pass the read barrier before it calls the function. A repeat
-   * with stated content must not call the function, and a follower may not have the receipt yet.
+   * Returns whether this manager must catch up with the leader before it calls the user's
+   * transaction function.
+   *
+   * <p>If the caller has described the request's content, a retry of a committed request must not
+   * call the function again. A retry is recognized by a stored record of the commit (its receipt),
+   * which a follower may not have received yet.
    */
   private boolean mayOverlookRepeat() {
     return !passedBarrier
@@ -219,7 +223,10 @@ public final class TransactCall {
         && !host.state().isLeading();
   }
 
-  /** Waits on the caller's thread, so that the first call of the function runs on that thread. */
+  /**
+   * Blocks until this manager has caught up with the leader. The wait happens on the caller's
+   * thread, so that the user's transaction function is first called on that thread.
+   */
   private void awaitBarrier() {
     passedBarrier = true;
     try {

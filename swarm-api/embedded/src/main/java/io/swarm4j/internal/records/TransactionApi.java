@@ -170,8 +170,8 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         spec,
         (tx, ids, pins) -> {
           NetworkId id = ids.network();
-          // The preview skips an existing network, because only the commit knows how admission
-          // hooks change the spec.
+          // Skips an existing network when the step runs on the transaction's private copy of the
+          // state, because only the real commit knows how admission hooks change the spec.
           if (!draft.isPreview(tx) || tx.networkNamed(spec.name()) == null) {
             new NetworksApi(host).apply(tx, spec, id);
           }
@@ -337,7 +337,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
               + " does not exist; put the owner record before the objects that it owns");
     }
     StoreObject object = key.find(tx);
-    if (object != null) { // A later write may have removed the object.
+    if (object != null) { // Skips an object that a later write of the transaction has removed.
       String type = key.kind().isEmpty() ? key.type().name().toLowerCase(Locale.ROOT) : key.kind();
       Owners.adopt(tx, object, record, type + " " + key.name());
     }

@@ -14,10 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the declarations of one worker from all nodes, and chooses the declaration to run.
+ * Collects the declarations of one declared worker (a singleton, shard or job that the application
+ * defines in code) from all nodes, and chooses the declaration to run.
  *
- * <p>The declaration with the highest version wins. Among equal versions, the declaration that the
- * swarm saw for the first time most recently wins. The worker's service stores this order in a
+ * <p>The declaration with the highest version wins. Among equal versions, the declaration that
+ * appeared in the swarm last wins. The worker's service stores the order of first appearance in a
  * label, so a restarted node with an old declaration is recognized as old.
  *
  * <p>An older declaration is used when no node has a newer one any more, which is a downgrade, and

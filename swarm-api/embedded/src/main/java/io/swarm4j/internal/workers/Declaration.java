@@ -14,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One version of a worker's service spec, as declared by a node.
+ * One version of the service spec of a singleton, shard or job, as the application on a node
+ * declares it.
  *
  * @param fingerprint a hash of the encoded spec, which is equal on all nodes that declare the same
  *     spec
@@ -56,8 +57,8 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
   }
 
   /**
-   * Returns the worker's name in lower case, which is the key under which the store indexes its
-   * service.
+   * Returns the lower-case name of the declared singleton, shard or job, which is the key under
+   * which the store indexes its service.
    */
   String key() {
     return spec.name().toLowerCase(Locale.ROOT);

@@ -73,7 +73,10 @@ public final class DeclaredServices implements Reconciler {
             .anyMatch(declaration -> declaration.key().equalsIgnoreCase(name));
   }
 
-  /** Returns whether a node has joined but has not yet reported its declarations. */
+  /**
+   * Returns whether a node has joined but has not yet reported which singletons, shards and jobs
+   * its application declares.
+   */
   private static boolean isAwaited(Node node) {
     NodeState state = node.status().state();
     return node.description().images() == null

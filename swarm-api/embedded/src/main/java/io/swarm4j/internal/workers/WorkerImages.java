@@ -17,7 +17,10 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adapts the code of declared workers to {@link JvmImage}s, so that the code runs as tasks. */
+/**
+ * Adapts the code of declared workers (the singletons, shards and jobs that an application
+ * declares) to {@link JvmImage}s, so that the code runs as tasks.
+ */
 public final class WorkerImages {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
@@ -47,8 +50,8 @@ public final class WorkerImages {
   private record Image(Class<?> origin, JvmImage code) implements JvmImage, CodeAdapter {
 
     /**
-     * Runs the worker's code. A failure is also written to the application's log, because
-     * developers look there first.
+     * Runs the application's code for a singleton, shard or job. A failure is also written to the
+     * application's log, because developers look there first.
      */
     @Override
     public void run(JvmTask task) throws Exception {
@@ -152,7 +155,8 @@ public final class WorkerImages {
     private void letFinish(Thread code) {
       ending.countDown();
       try {
-        // A hook that is registered after the stop runs immediately on the code's own thread.
+        // Does not wait on the job's own thread, on which a hook runs immediately if it is
+        // registered after the stop.
         if (Thread.currentThread() != code) {
           returned.await();
         }

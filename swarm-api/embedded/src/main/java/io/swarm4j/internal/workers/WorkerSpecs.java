@@ -29,7 +29,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the service and job specs for declared workers.
+ * Builds the service and job specs for declared workers, which are the singletons, shards and jobs
+ * that an application declares in code.
  *
  * <p>The image tag encodes the worker's kind and number of shards, so that a task runs only on a
  * node that declares the same kind and number.
@@ -128,8 +129,9 @@ public final class WorkerSpecs {
   }
 
   /**
-   * Applies a user's customization to a worker's spec and validates the result. The label with the
-   * worker's kind is restored, because the function may replace all labels.
+   * Applies a user's customization to the service spec of a declared worker (a singleton, shard or
+   * job that the application declares in code), and validates the customized spec. The label with
+   * the worker's kind is restored, because the function may replace all labels.
    */
   public static ServiceSpec customized(ServiceSpec spec, UnaryOperator<ServiceSpec> change) {
     ServiceSpec changed = change.apply(spec);

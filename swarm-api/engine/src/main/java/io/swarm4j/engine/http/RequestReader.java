@@ -164,7 +164,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     try {
       return outlet.of(request(request, new byte[0]));
     } catch (IllegalArgumentException malformed) {
-      return null; // The malformed URI is reported after the whole request has arrived.
+      // Does not proxy the request. The malformed URI is reported after the whole request has
+      // arrived.
+      return null;
     }
   }
 

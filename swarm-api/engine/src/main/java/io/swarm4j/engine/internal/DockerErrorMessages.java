@@ -82,9 +82,9 @@ final class DockerErrorMessages {
           text(
               "ServiceSpec\\.task\\.container\\.configs",
               fault -> isUnknown(fault) ? "config not found: " + fault.value() : afterColon(fault)),
-          // Docker has no messages for the next two entries, so the whole fault is shown. A network
-          // fault may quote the kernel's error, and for the others the remedy alone would not name
-          // the field.
+          // Docker has no messages for the next two entries, so the whole validation error is
+          // shown. A network error may quote the kernel's message. For the second entry, the remedy
+          // alone would not name the invalid field.
           text("NetworkSpec\\.(encrypted|ipv6)", Fault::toString),
           text("(Labels|Affinity|Dependency|TopologyLimit|SoftConstraint)\\b.*", Fault::toString),
           text(".*", DockerErrorMessages::afterColon));

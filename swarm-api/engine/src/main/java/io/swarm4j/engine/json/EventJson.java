@@ -88,8 +88,8 @@ public record EventJson(
   private static @Nullable EventJson service(
       SwarmEvent event, String action, @Nullable Service before, Service after) {
     if (GuestServices.isGuest(after.spec())) {
-      // This is a placeholder for a standalone container, whose events come from the container
-      // engine.
+      // Emits no event for the placeholder service of a standalone container, because the
+      // container's events come from the container engine.
       return null;
     }
     Map<String, String> attributes = new TreeMap<>();

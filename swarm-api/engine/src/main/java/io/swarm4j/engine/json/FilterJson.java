@@ -23,7 +23,11 @@ public final class FilterJson {
     return tree.toString();
   }
 
-  /** Parses filters in either form. An empty string yields no filters. */
+  /**
+   * Parses a {@code filters} parameter. The values of each filter can be an object, as in {@code
+   * {"name":{"web":true}}}, or a list, as in {@code {"name":["web"]}}. An empty string yields no
+   * filters.
+   */
   public static Map<String, Set<String>> read(String text) {
     Map<String, Set<String>> filters = new LinkedHashMap<>();
     JsonNode tree = Json.parse(text.getBytes(UTF_8), "filters");

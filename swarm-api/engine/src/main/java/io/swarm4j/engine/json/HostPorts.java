@@ -30,8 +30,9 @@ public final class HostPorts {
   }
 
   /**
-   * Returns the allocated port that corresponds to a port without a published number. The match is
-   * removed from {@code given}, because two ports may differ only in their allocated numbers.
+   * Returns the port in {@code given} that the swarm has allocated for {@code port}, whose spec
+   * leaves the published number open. The match is removed from {@code given}, because two ports
+   * may differ only in their allocated numbers.
    */
   private static PortSpec numbered(PortSpec port, List<PortSpec> given) {
     for (PortSpec each : given) {

@@ -89,10 +89,11 @@ final class ReadingNotes {
   }
 
   /**
-   * Records the faults of a rejected object. If one of its nested objects was already rejected,
-   * faults about missing values are dropped, because they only result from that rejection.
+   * Records the validation errors of a JSON object that could not be read. If one of its nested
+   * objects was already rejected, errors about missing values are dropped, because they only result
+   * from that rejection.
    *
-   * @param before the number of faults that had been recorded before the object was read
+   * @param before the number of errors that had been recorded before the object was read
    */
   private void add(InvalidSpecException refused, int before) {
     List<Fault> news =

@@ -17,12 +17,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the stand-ins of this package have in common. */
+/**
+ * Shared helpers for the stand-ins of this package, which run locally installed programs in place
+ * of container images.
+ */
 final class Installation {
   private static final Logger LOG = LoggerFactory.getLogger(Installation.class);
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
-  /** The variable that lists the ignored variables, for the first lines of a task's log. */
+  /**
+   * The environment variable that lists the image's variables that the locally installed substitute
+   * ignores. The list is printed in the first lines of the task's log.
+   */
   static final String IGNORED = "STAND_IN_IGNORED";
 
   private Installation() {}
@@ -48,10 +54,11 @@ final class Installation {
   }
 
   /**
-   * Warns of the variables that an image understands but its stand-in does not, in this JVM's log
+   * Returns the program with a warning about the environment variables that the container image
+   * supports but its locally installed substitute ignores. The warning appears in this JVM's log
    * and in the log of the task.
    *
-   * @param names a regular expression for those variables
+   * @param names a regular expression that matches the names of the ignored variables
    */
   static Program ignoring(Program program, String product, Map<String, String> env, String names) {
     List<String> ignored =
@@ -65,7 +72,10 @@ final class Installation {
     return program.withEnv(IGNORED, String.join(" ", ignored));
   }
 
-  /** Returns a shell script of this package, whose first two arguments are a program and a text. */
+  /**
+   * Returns a program that runs the shell script {@code name} from this package's resources. The
+   * script receives {@code program}, {@code text} and {@code more} as its arguments.
+   */
   static Program script(String name, Path program, String text, String... more) {
     String script = resource("common.sh") + resource(name);
     return Program.command(

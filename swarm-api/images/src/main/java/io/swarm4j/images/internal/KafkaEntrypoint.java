@@ -102,7 +102,10 @@ public final class KafkaEntrypoint {
     System.out.println("warning: " + problem + "; the broker runs as its own controller");
   }
 
-  /** The tool's main method ends its JVM, and before Kafka 3.9 there is no other way in. */
+  /**
+   * Runs Kafka's storage tool and returns its exit code. Before Kafka 3.9 the tool runs in a
+   * separate JVM, because its only entry point is a main method that exits the JVM.
+   */
   private static int format(String... args)
       throws ReflectiveOperationException, IOException, InterruptedException {
     try {

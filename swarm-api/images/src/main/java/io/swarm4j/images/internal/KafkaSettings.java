@@ -106,7 +106,11 @@ final class KafkaSettings {
     }
   }
 
-  /** The images find key stores, and the files with their passwords, by name in one folder. */
+  /**
+   * Converts the {@code .filename} and {@code .credentials} settings of key stores and trust stores
+   * to Kafka's {@code .location} and {@code .password} settings. As in the Kafka images, the named
+   * files are looked up in the folder {@code secrets}.
+   */
   private static void addStores(Properties settings, Path secrets) throws IOException {
     for (String store : List.of("ssl.keystore", "ssl.truststore", "ssl.key")) {
       if (settings.remove(store + ".filename") instanceof String name) {

@@ -98,7 +98,8 @@ public final class KafkaStandIn implements StandIn {
   /** Applies the variables that the image's scripts read, and finds the ports of the listeners. */
   static Program adapted(Program broker, String sentence, Map<String, String> env) {
     List<String> options = new ArrayList<>(words(env, "KAFKA_HEAP_OPTS"));
-    // Other options, such as agents, name files that only the image has.
+    // Passes on only the -D options of KAFKA_OPTS, because other options, such as agents, name
+    // files that only the container image has.
     List<String> properties = words(env, "KAFKA_OPTS");
     properties.stream().filter(option -> option.startsWith("-D")).forEach(options::add);
     options.add("-D" + KafkaEntrypoint.BANNER + "=" + sentence);

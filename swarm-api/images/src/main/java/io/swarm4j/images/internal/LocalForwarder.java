@@ -20,7 +20,10 @@ import java.nio.channels.CompletionHandler;
 final class LocalForwarder {
   private LocalForwarder() {}
 
-  /** Forwards connections on daemon threads, until the JVM ends. */
+  /**
+   * Starts forwarding the connections to {@code port} to the Kafka listener on the local port
+   * {@code listener}. Forwarding runs on daemon threads until the JVM exits.
+   */
   static void start(int port, int listener) {
     try {
       AsynchronousServerSocketChannel server =

@@ -60,7 +60,8 @@ public final class MysqlStandIn implements StandIn {
                             + " `brew install mariadb`, or put the folder of mysqld or mariadbd on"
                             + " the PATH"));
     boolean maria = binary.endsWith("mariadbd");
-    // With the dot, /usr/bin/./mysql is not replaced by the image's command /usr/bin/mysql.
+    // Appends a dot to the folder, so that the real client is called as /usr/bin/./mysql. The plain
+    // path /usr/bin/mysql would be replaced by the image's command with that path.
     Path bin = binary.resolveSibling("../bin").normalize().resolve(".");
     String product = maria ? "MariaDB" : "MySQL";
     String sentence = StandIn.announce(product, StandIn.versionOf(binary), repository, tag);

@@ -73,7 +73,9 @@ public final class PostgresStandIn implements StandIn {
         Installation.script("postgres.sh", postgres, sentence)
             .withDataFolder(DATA)
             .withEnv("PGDATA", DATA)
-            .withEnv("LANG", tag.contains("alpine") ? "C.UTF-8" : "en_US.utf8") // musl sorts bytes
+            // Alpine images use musl, which sorts text by bytes, so the C locale gives the same
+            // order.
+            .withEnv("LANG", tag.contains("alpine") ? "C.UTF-8" : "en_US.utf8")
             .withServerOnly(true)
             // The image also stops with SIGINT, because SIGTERM waits for all clients to
             // disconnect.

@@ -18,10 +18,16 @@ import java.util.regex.Pattern;
 public final class RabbitStandIn implements StandIn {
   private static final int PORT = 5672;
 
-  /** Two for Erlang, and the others for the listeners of plugins, which the script assigns. */
+  /**
+   * The number of free ports that each task gets. Erlang uses two, and the start script assigns the
+   * others to the listeners of plugins.
+   */
   private static final int FREE_PORTS = 14;
 
-  /** Debian and the RPMs have wrappers on the path, which would switch to the user rabbitmq. */
+  /**
+   * The folders in which to look for RabbitMQ's own scripts. The Debian and RPM packages put
+   * wrappers on the {@code PATH}, which would switch to the user {@code rabbitmq}.
+   */
   private static final List<Path> FOLDERS = List.of(Path.of("/usr/lib/rabbitmq/bin"));
 
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
@@ -94,7 +100,10 @@ public final class RabbitStandIn implements StandIn {
         .withEnv("STAND_IN_SPARE_PORTS", String.join(" ", ports.subList(2, ports.size())));
   }
 
-  /** Keeps each port open until all are chosen, so that they differ. */
+  /**
+   * Returns the given number of free loopback ports. Each port is kept open until all are chosen,
+   * so that the ports differ.
+   */
   private static List<String> freePorts(int count) {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       List<String> ports = count == 1 ? new ArrayList<>() : freePorts(count - 1);

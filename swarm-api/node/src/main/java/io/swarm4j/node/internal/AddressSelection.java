@@ -80,8 +80,8 @@ public record AddressSelection(
             && !listen.host().equals(named.listener().host())
             && !new NodeAddresses(listen, null, null).listensAnywhere();
     if (listensElsewhere && now.advertise() == null && !link.isEmpty()) {
-      // Other nodes would otherwise connect to a local address on which this node no longer
-      // listens.
+      // Drops the saved advertise address, because other nodes would otherwise connect to a local
+      // address on which this node no longer listens.
       advertise = null;
     }
     String data = latest(now, NodeAddresses::dataAddress);
@@ -143,8 +143,9 @@ public record AddressSelection(
   }
 
   /**
-   * Returns a copy in which addresses that the host of a running node has lost are replaced where
-   * possible. The listen address does not change.
+   * Returns a copy of this selection for a running node, in which each address that the machine no
+   * longer has is replaced with a current address where possible. The listen address does not
+   * change.
    */
   AddressSelection follow(HostAddresses host) {
     AddressSelection now = choose(host, inUse.listener(), List.of(), true);

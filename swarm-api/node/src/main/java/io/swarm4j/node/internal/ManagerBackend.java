@@ -65,7 +65,7 @@ record ManagerBackend(
 
   @Override
   public CompletionStage<?> caughtUp() {
-    // A leader must check too, because it may have been replaced without knowing it.
+    // Waits even on the leader, because a leader may have been replaced without knowing it.
     return part.caughtUp();
   }
 

@@ -371,10 +371,14 @@ public final class ManagerPart implements AutoCloseable {
     return assembly.clockTrouble();
   }
 
-  /** The facade's access to this manager; once, after {@link #listen}. */
+  /**
+   * Creates the backend through which the {@code Swarm} API accesses this manager. Call this method
+   * once, after {@link #listen}.
+   */
   ManagerBackend backend(
       Runtime runtime, ManagerClient client, BooleanSupplier connected, PeerCheck peers) {
-    // Registered last so that it is closed first, because its readers wait for the manager's loop.
+    // Registers the pending reads last so that they are closed first, because their readers wait
+    // for the manager's loop.
     resources.own(reads);
     return new ManagerBackend(
         this,
@@ -491,7 +495,8 @@ public final class ManagerPart implements AutoCloseable {
       learnManagers(view);
       warnOfSettings();
     }
-    // This is repeated because an address that a manager has suggested for itself expires.
+    // Passes the stored addresses to the Raft group on every run, because they apply again when an
+    // address that a manager has reported for itself expires.
     managerNodes.forEach(this::learnPeer);
     autolock.poll();
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
@@ -631,7 +636,8 @@ public final class ManagerPart implements AutoCloseable {
       if (address != null) {
         calls.ledBy(address);
       }
-      // Installing a snapshot changes the state without a commit, but is followed by this callback.
+      // Checks the autolock setting here too, because installing a Raft snapshot changes the state
+      // without a commit, but is followed by this callback.
       autolock.follow();
       early.poll();
     }

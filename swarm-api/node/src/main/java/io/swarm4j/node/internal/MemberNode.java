@@ -401,8 +401,9 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Starts the agent, because the cluster has formed from its member list. The agent must not start
-   * earlier, since its declared workloads would run in a swarm that may still be abandoned.
+   * Starts the agent once the cluster has formed from its configured member list. The agent must
+   * not start earlier, because the application's singletons and jobs would then run in a swarm that
+   * may still be abandoned.
    *
    * @param listener receives the {@link Host} behind the {@code Swarm} API, now and after each role
    *     change; it receives null while the node is a worker
@@ -479,7 +480,8 @@ public final class MemberNode implements AutoCloseable {
       following = null;
       followOnceCaughtUp(part);
     }
-    // Revision 0 would mean that the state is not known yet.
+    // Empties the node's copy of the state, but uses a revision of at least 1, because revision 0
+    // would mean that the state is not known yet.
     state.restart(Math.max(1, state.view().revision()), List.of());
     if (dataPlane != null) {
       dataPlane.release();
@@ -749,7 +751,9 @@ public final class MemberNode implements AutoCloseable {
    * @throws UnavailableException if the leader cannot be reached
    */
   public void drain(Duration limit) {
-    directory.saveDrained(true); // Save the flag first, in case the leader's response is lost.
+    // Records on disk that the node is drained before it asks the leader, in case the leader's
+    // response is lost.
+    directory.saveDrained(true);
     Drained drained =
         Joining.await(calls.call(NodeProtocol.DRAIN, new DrainRequest(true), LEAVE_LIMIT));
     if (!drained.forItsStop()) {
@@ -807,7 +811,8 @@ public final class MemberNode implements AutoCloseable {
   /**
    * Closes the node as {@link #close(Duration)} does.
    *
-   * @param facade the host of a configured cluster, whose calls go through this node; null if none
+   * @param facade the backend of the application's {@code Swarm} in a cluster with configured
+   *     members, whose calls go through this node; null if there is none
    */
   public void close(Duration limit, @Nullable Host facade) {
     closed = true;

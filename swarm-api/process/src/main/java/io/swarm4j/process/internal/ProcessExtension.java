@@ -45,8 +45,9 @@ public interface ProcessExtension extends AutoCloseable {
   }
 
   /**
-   * Returns whether the image's program is not installed. The commands of health probes are then
-   * not checked in advance, because they are missing too and the tasks report the real cause.
+   * Returns whether the image's program is not installed on this machine. In that case the runtime
+   * skips its advance check of health probe commands. Those commands would be missing too, and the
+   * failing task reports the real cause.
    */
   default boolean isMissing(String image) {
     return false;

@@ -47,8 +47,8 @@ public interface TaskExtension extends AutoCloseable {
   }
 
   /**
-   * Acquires the task's files, right before its command is built. The task's predecessor can still
-   * be running until then.
+   * Acquires the task's files, right before its command is built. Until this call, the task that it
+   * replaces may still be running.
    */
   default void starting() throws IOException {}
 
@@ -57,12 +57,18 @@ public interface TaskExtension extends AutoCloseable {
     return file;
   }
 
-  /** Returns whether the task does not call the hosts in its arguments and variables. */
+  /**
+   * Returns whether the task is only a server, which never connects to the hosts that its arguments
+   * and variables mention. The default is false.
+   */
   default boolean isServerOnly() {
     return false;
   }
 
-  /** Completes the variables of all the task's processes, before they are expanded. */
+  /**
+   * Adds or changes the environment variables that all processes of the task get. This is called
+   * before the placeholders in the values are expanded.
+   */
   default void prepare(Map<String, String> env) {}
 
   /** Maps the absolute path of the task's working directory to a path on this machine. */

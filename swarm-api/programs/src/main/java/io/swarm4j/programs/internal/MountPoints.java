@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 final class MountPoints {
   private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);
 
-  /** The sources that running tasks have mounted at each link, oldest first. */
+  /**
+   * For each symbolic link that represents a mount inside a volume, the mount sources of the
+   * running tasks that use the link, oldest first.
+   */
   private final Map<Path, List<Path>> sources = new HashMap<>();
 
   synchronized void add(Path link, Path source) throws IOException {

@@ -35,7 +35,10 @@ final class Netcat {
 
   private Netcat() {}
 
-  /** Returns the programs with the command {@code nc}, if the machine lacks it but has bash. */
+  /**
+   * Adds a bash implementation of the command {@code nc} to each program that does not define one.
+   * Returns the programs unchanged if the machine has {@code nc} or lacks bash.
+   */
   static Map<String, ProgramSpec> addedTo(Map<String, ProgramSpec> programs) {
     Optional<Path> bash = StandIn.find("bash", List.of());
     if (bash.isEmpty() || StandIn.find("nc", List.of()).isPresent()) {

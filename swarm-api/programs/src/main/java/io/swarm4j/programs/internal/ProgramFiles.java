@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a running program: its disk, its mounts, configs and secrets, and its root folder.
+ * Manages the files of a running program: its own writable folder, its mounts, configs and secrets,
+ * and its root folder.
  *
  * <p>Paths from this class are put into command lines in place of the paths of a container. A shell
  * would split a path that contains a space, so such a path is replaced by a link below {@code
- * /tmp}. Thread-safe; blocks.
+ * /tmp}. This class is thread-safe, and its methods block.
  */
 final class ProgramFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramFiles.class);
@@ -159,9 +160,10 @@ final class ProgramFiles {
   }
 
   /**
-   * Releases the files for the next task. The task's processes must have ended. Idempotent.
+   * Releases the task's files, so that the task that replaces it can use them. The task's processes
+   * must have ended. This method is idempotent.
    *
-   * @param erase whether to delete the disk and empty the writable named volumes first
+   * @param erase whether to delete the task's own files and empty its writable named volumes first
    */
   synchronized void close(boolean erase) {
     if (closed) {
@@ -183,7 +185,10 @@ final class ProgramFiles {
     }
   }
 
-  /** Deleting follows no links, so the sources of bind mounts stay as they are. */
+  /**
+   * Erases the task's disk and empties its writable named volumes. Symbolic links are not followed,
+   * so the sources of bind mounts stay unchanged.
+   */
   private void erase() throws IOException {
     disk.erase();
     for (Path volume : namedVolumes) {

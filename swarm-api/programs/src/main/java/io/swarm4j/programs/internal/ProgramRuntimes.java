@@ -53,8 +53,8 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private @Nullable SlotDisks disks;
 
   /**
-   * The folder of the first node. Services with Docker Compose semantics keep their volumes there
-   * on all nodes, so that they share the volumes as on a single machine.
+   * The data folder of the first node. Services with Docker Compose semantics keep their volumes
+   * there on all nodes, so that they share the volumes as on a single machine.
    */
   private @Nullable Path first;
 

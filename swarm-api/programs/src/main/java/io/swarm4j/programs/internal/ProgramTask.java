@@ -257,7 +257,11 @@ final class ProgramTask implements TaskExtension {
     return Objects.requireNonNull(files).plain(file, String.valueOf(file.getFileName()));
   }
 
-  /** The image of a server also runs its clients, whose first argument is a command. */
+  /**
+   * Returns whether this task runs the image's server. A server's image can also run client tools,
+   * so a task whose first argument is a command rather than an option counts as a server only once
+   * it has listened on a port.
+   */
   @Override
   public boolean isServerOnly() {
     List<String> args = invocation.args();

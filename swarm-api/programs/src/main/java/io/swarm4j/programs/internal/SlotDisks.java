@@ -68,7 +68,10 @@ final class SlotDisks {
       this.kill = kill;
     }
 
-    /** Returns the folder that corresponds to the writable layer of a container. */
+    /**
+     * Returns the folder for the task's own files, which corresponds to the writable layer of a
+     * container.
+     */
     Path files() {
       return place.resolve("files");
     }
@@ -79,8 +82,9 @@ final class SlotDisks {
     }
 
     /**
-     * Notes the folders in which the task's server keeps its data. Another slot can use the same
-     * folder only if the compose file mounts it in both. Compose allows that, so it is only logged.
+     * Records the folders in which the task's server keeps its data, and logs a warning if another
+     * task uses one of them. That can happen only if the compose file mounts the folder in both
+     * tasks. Docker Compose allows this, so it is not an error.
      */
     void serves(List<Path> folders) {
       synchronized (SlotDisks.this) {
@@ -101,7 +105,10 @@ final class SlotDisks {
       Folders.delete(place);
     }
 
-    /** Lets the next task use the files. Idempotent. */
+    /**
+     * Releases this task's files, so that the task that replaces it can use them. This method is
+     * idempotent.
+     */
     void release() {
       synchronized (SlotDisks.this) {
         used.remove(this);
@@ -163,7 +170,11 @@ final class SlotDisks {
     return one.task().meta().createdAt().isAfter(other.task().meta().createdAt());
   }
 
-  /** A start-first update asks for both tasks to run, so only a replacement counts. */
+  /**
+   * Returns whether {@code task} replaces {@code predecessor} with the same task spec, and that
+   * spec mounts a writable volume. A changed spec does not count, because a start-first update asks
+   * for both tasks to run at the same time.
+   */
   private static boolean sharesVolume(TaskContext predecessor, TaskContext task) {
     return predecessor.service().task().equals(task.service().task())
         && task.service().task().container().mounts().stream()
@@ -186,7 +197,10 @@ final class SlotDisks {
     }
   }
 
-  /** Returns the folder of the slot's current disk, and deletes the disks that were replaced. */
+  /**
+   * Returns the folder with the files that successive tasks of a slot (a replica position such as
+   * {@code web.2}) share. Deletes the slot's earlier folders that no running task uses.
+   */
   private static Path open(Path slot, TaskContext task, List<Disk> running) throws IOException {
     Path marker = Folders.createPrivate(slot).resolve("current");
     List<String> last = Files.exists(marker) ? Files.readAllLines(marker, UTF_8) : List.of();
@@ -213,7 +227,11 @@ final class SlotDisks {
     return Folders.createPrivate(place);
   }
 
-  /** The digest is stored, so it uses only values whose text is the same in every version. */
+  /**
+   * Returns a digest of the image, command, variables, mounts and file paths of a container spec.
+   * The digest is stored on disk, so it uses only values whose text is the same in every version of
+   * this library.
+   */
   private static String digest(ContainerSpec spec) {
     List<Object> parts =
         List.of(

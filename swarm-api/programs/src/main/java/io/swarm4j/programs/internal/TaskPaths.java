@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Replaces the paths of a container, and placeholders, in the texts of a program. */
+/**
+ * Rewrites the arguments and variables of a program for this machine. Container paths are replaced
+ * with local paths, and placeholders such as <code>${port}</code> with their values.
+ */
 final class TaskPaths {
   private static final Pattern PLACEHOLDER =
       Pattern.compile("\\$\\{(address|port|SWARM_[A-Z0-9_]+)}");

@@ -114,7 +114,7 @@ final class TaskRoot {
     }
   }
 
-  /** Removes the links that {@link #link} has put into volumes. */
+  /** Removes the symbolic links that {@link #link} has created inside the task's volumes. */
   void unlink() throws IOException {
     for (Map.Entry<Path, Path> link : linksInVolumes.entrySet()) {
       mountPoints.remove(link.getKey(), link.getValue());

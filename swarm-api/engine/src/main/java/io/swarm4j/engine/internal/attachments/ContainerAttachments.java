@@ -123,7 +123,8 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   void identify(ObjectNode container) {
     View view = access.local().knownView();
     for (JsonNode id :
-        // The task ids are in a container label and in the driver options of the network endpoints.
+        // Finds the ids of the placeholder tasks anywhere in the response, because they occur both
+        // in a container label and in the driver options of the network endpoints.
         container.findValues(GuestServices.LABEL)) {
       Task task = view.task(TaskId.parse(id.asText()));
       if (task != null) {
@@ -156,8 +157,8 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Runs a command of the node's runtime in a placeholder task, waits for the command to exit, and
-   * returns its standard output.
+   * Runs a command of the node's runtime in a placeholder task, which holds the swarm addresses of
+   * a standalone container. Waits for the command to exit, and returns its standard output.
    */
   byte[] run(TaskId task, byte[] input, String... command) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -175,8 +176,9 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Waits up to {@link #RELEASE} until a terminated placeholder task is deleted, which releases its
-   * addresses. This method does not wait on a manager without a leader.
+   * Waits up to {@link #RELEASE} until a terminated placeholder task is deleted, which releases the
+   * addresses that it held for a standalone container. This method returns immediately on a manager
+   * without a leader.
    */
   void awaitRelease(TaskId task) {
     sweep.get();

@@ -46,8 +46,9 @@ final class Backlog {
   private static final long WARNING_INTERVAL = Duration.ofMinutes(1).toNanos();
 
   /**
-   * The waiting time at which the weight of buffered bytes stops growing, in nanoseconds. Without
-   * this cap, one paused client would outweigh a flood of new connections.
+   * The cap on the waiting time by which buffered bytes are weighted when a connection is chosen
+   * for closing, in nanoseconds. Without this cap, one paused client would count for more than a
+   * flood of new connections.
    */
   private static final long STALLED = Duration.ofSeconds(1).toNanos();
 
@@ -121,7 +122,8 @@ final class Backlog {
     List.copyOf(behind).forEach(Connection::measure);
     measured = behind.size();
     List<Connection> cut = new ArrayList<>();
-    // The last connection is kept, so that a single response is never too large.
+    // Never closes the last connection with buffered bytes, so that a single response is never too
+    // large.
     while (total > limit && behind.size() > 1) {
       Connection worst = worst(now);
       warn(worst, now);

@@ -100,7 +100,8 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
     hosts.add("localhost");
     Node self = seat.self();
     if (self != null) {
-      // Behind NAT, the advertised address is not on any local interface.
+      // Adds the advertised address explicitly, because behind NAT it is not on any local
+      // interface.
       hosts.add(self.status().address());
     }
     try {

@@ -44,7 +44,10 @@ final class OpenStreams {
     return response;
   }
 
-  /** Registers a stream under its grant until the stream ends. */
+  /**
+   * Registers a stream under the credential and caller identity that opened it, until the stream
+   * ends.
+   */
   synchronized void add(Grant grant, Sink sink) {
     streams.computeIfAbsent(grant, any -> new HashSet<>()).add(sink);
     sink.whenEnded(() -> remove(grant, sink));
@@ -60,7 +63,7 @@ final class OpenStreams {
     return new ArrayList<>(streams.keySet());
   }
 
-  /** Aborts all streams that were opened with the given grant. */
+  /** Aborts all streams that were opened with the given credential and caller identity. */
   void abort(Grant grant) {
     Set<Sink> sinks;
     synchronized (this) {

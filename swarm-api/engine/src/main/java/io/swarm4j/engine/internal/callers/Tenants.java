@@ -146,7 +146,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   public synchronized void close() {
     closed = true;
     Closeables.quietly(watch);
-    // Reporting lost events aborts the tenants' event streams.
+    // Aborts the tenants' event streams by reporting to them that events were lost.
     byScope.values().forEach(tenant -> tenant.events.lost(0));
     byScope.clear();
   }

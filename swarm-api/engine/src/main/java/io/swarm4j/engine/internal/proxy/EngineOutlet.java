@@ -152,8 +152,8 @@ public final class EngineOutlet implements Outlet {
 
   private boolean isOurNetwork(Request request, String reference) {
     if (Set.of("create", "prune").contains(reference)) {
-      // Where a network is created depends on its driver, and prune applies to both the swarm and
-      // the engine.
+      // Handles both requests here instead of proxying them. A network's driver decides whether the
+      // swarm or the container engine creates it, and prune applies to both.
       return true;
     }
     if (access.seat().isLeaderless()) {

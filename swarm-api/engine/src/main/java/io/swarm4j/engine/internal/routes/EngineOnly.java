@@ -45,7 +45,7 @@ public final class EngineOnly {
    * Returns the error for a request that no route matches and that only a container engine could
    * serve.
    *
-   * @return the error, or null if the path is not one of a container engine either
+   * @return the error, or null if a container engine would not serve the path either
    */
   public static @Nullable ApiException refusal(Request request, Access access) {
     List<String> path = request.segments();

@@ -75,7 +75,9 @@ public final class ExecRoutes {
     body.flag("Detach");
     body.text("DetachKeys");
     body.numbers("ConsoleSize");
-    body.text("ContainerId"); // The docker-java client repeats the container id from the path.
+    // Accepts and ignores this field, in which the docker-java client repeats the container id from
+    // the path.
+    body.text("ContainerId");
     body.end();
     ExecSessions.Session session =
         sessions.create(task.id(), TaskContainers.id(task), spec.build());

@@ -242,7 +242,7 @@ public final class NetworkRoutes {
    */
   private CompletionStage<Response> prune(Call call) {
     Filters filters = call.filters("label", "label!", "until");
-    // A worker cannot remove swarm networks.
+    // Skips the swarm's networks on a worker node, which cannot remove them.
     Swarm swarm = access.isCutOff() ? null : access.swarm();
     Instant before = before(filters, access.seat().time().now());
     LocalEngine engine = access.engine();

@@ -105,7 +105,8 @@ public final class ServiceRoutes {
     body.end();
     return swarm
         .services()
-        // The client resolves the image digest itself, unless its user has disabled that.
+        // Keeps the image reference as given, because the client resolves the digest itself unless
+        // its user has disabled that.
         .asGiven()
         .createAsync(with(login, spec))
         .thenApply(

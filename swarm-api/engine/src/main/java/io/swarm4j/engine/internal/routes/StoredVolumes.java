@@ -90,9 +90,9 @@ final class StoredVolumes {
   }
 
   /**
-   * Deletes a tenant's volume with its data, because a tenant has no other way to delete the data.
-   * Volumes of the default scope, and of scopes from version 0.3.0, are only released and keep
-   * their data.
+   * Removes a volume from the swarm. A tenant's volume is deleted with its data, because a tenant
+   * has no other way to delete the data. A volume of the default scope, or of a scope created by
+   * version 0.3.0, keeps its data, and the swarm only forgets which node stores it.
    */
   private CompletionStage<?> remove(SwarmVolumes volumes, Volume volume) {
     Scope scope = view.scopeNamed(volume.scope());
@@ -128,8 +128,8 @@ final class StoredVolumes {
   }
 
   /**
-   * Returns whether a volume passes the filters. A volume that a slot has claimed is not dangling,
-   * even if no task currently uses it.
+   * Returns whether a volume passes the client's filters. A volume that belongs to a service's slot
+   * (a replica position such as {@code web.2}) is not dangling, even if no task currently uses it.
    */
   private boolean passes(Volume volume, Filters filters) {
     return filters.matches("name", volume.name())

@@ -126,7 +126,9 @@ public final class JoinService {
     NodeId earlier = admitted.get(request.request());
     Node known = earlier == null ? null : tx.node(earlier);
     if (known != null) {
-      return known; // This is a retry of a request whose response was lost.
+      // Returns the node that was admitted earlier, because this is a retry of a request whose
+      // response was lost.
+      return known;
     }
     Cluster cluster = tx.cluster();
     Authority authority = authority(tx);

@@ -50,7 +50,10 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
    */
   static final NetworkInterest NONE = new NetworkInterest(Set.of(), List.of(), false);
 
-  /** Returns the interest that all workers with a data plane have in common. */
+  /**
+   * Returns the part of the network state that every worker node with a data plane needs, whichever
+   * tasks it runs.
+   */
   static NetworkInterest common(State state) {
     Network ingress = NetworkLookup.ingress(state);
     return new NetworkInterest(
@@ -89,15 +92,16 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
 
   /**
    * Returns whether the task is assigned to a node and holds a network address. Data planes need
-   * only such tasks, which have the same topics as their service.
+   * only such tasks, which are sent to the same worker nodes as their service.
    */
   static boolean hasAddress(Task task) {
     return task.nodeId() != null && !task.attachments().isEmpty() && Holdings.isHolder(task);
   }
 
   /**
-   * Returns the topics of an object other than a task. The set is empty if no data plane needs the
-   * object.
+   * Returns the topics of an object other than a task. A topic is a key, usually a network id, and
+   * an object is sent to the worker nodes that subscribe to one of its topics. The set is empty if
+   * no data plane needs the object.
    */
   static Set<NetworkId> topicsOf(StoreObject object, State state) {
     if (object instanceof Service service) {
@@ -119,8 +123,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
 
   private static Set<NetworkId> topicsOfService(Service service, State scope) {
     if (NetworkLookup.isRouter(service)) {
-      // A router has different topics from a service with published ports, so that becoming a
-      // router sends its tasks again.
+      // Gives a router (a service that may reach the tasks of all scopes) the additional topic
+      // ROUTERS. When a service with published ports becomes a router, its topics therefore change,
+      // and its tasks are sent to the worker nodes again.
       return Set.of(EVERYONE, ROUTERS);
     } else if (!service.endpoint().ports().isEmpty()) {
       return Set.of(EVERYONE);

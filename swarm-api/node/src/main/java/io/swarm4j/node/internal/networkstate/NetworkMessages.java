@@ -26,9 +26,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the messages that bring one worker up to date with the {@link NetworkStateTable}.
+ * Builds the messages that bring one worker node up to date with the {@link NetworkStateTable}.
  *
- * @param interest the part of the state that the worker should have
+ * @param interest the part of the network state that the worker should have
  * @param resumable whether the worker understands the current format of {@link NetworkDelta}; an
  *     older worker gets all its objects again whenever its data plane must be rebuilt
  */
@@ -84,8 +84,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   /**
-   * Returns the given updates, plus a no-op update for each unchanged row that may look different
-   * under the former and the current interest.
+   * Returns the updates to consider when the part of the network state that a worker node needs
+   * changes from {@code former}. These are the given updates, plus a no-op update for each
+   * unchanged object that the worker may now see differently.
    */
   private Collection<Update> candidates(NetworkInterest former, List<Update> updates) {
     Set<NetworkId> differing = new HashSet<>(interest.topics());
@@ -163,8 +164,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
       List<Payload> puts = new ArrayList<>();
       List<Id> deletes = new ArrayList<>();
       List<Long> hashes = new ArrayList<>();
-      // The bases of a message come from a single batch, because every batch of differences except
-      // the last fills a whole message.
+      // Collects the ids of the objects that form the compression dictionary. They come from a
+      // single batch, because every batch that uses a dictionary, except the last, fills a whole
+      // message.
       List<Id> bases = new ArrayList<>();
       int size = 0;
       while (size < PART && rest.hasNext()) {

@@ -26,12 +26,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each worker {@linkplain NetworkInterest the part of the state that its data plane needs},
- * and then the changes to that part.
+ * Sends each worker node {@linkplain NetworkInterest the part of the state that its data plane
+ * needs}, and then the changes to that part.
  *
- * <p>The publisher holds the subscriptions, indexed by topic, and a {@link NetworkStateTable} with
- * the last published state. A commit therefore causes work only for the workers that it affects.
- * All methods must be called on the manager's loop.
+ * <p>The publisher holds a {@link NetworkStateTable} with the last published state. It also holds
+ * the subscriptions, indexed by topic, which is usually the id of a network that the worker uses. A
+ * commit therefore causes work only for the workers that it affects. All methods must be called on
+ * the manager's loop.
  *
  * <p>After sending an update to many workers, the publisher pauses, and combines the commits of the
  * pause into one update. This delays changes, but without it each of thousands of connecting nodes
@@ -42,8 +43,9 @@ public final class NetworkStatePublisher {
   static final int FEW = 50;
 
   /**
-   * The number of pauses for which changes that affect only nodes are held back. These changes can
-   * wait longer than others, because no task stop depends on them.
+   * The number of batching pauses for which the publisher holds back changes that affect only node
+   * objects. These changes can wait longer than others, because no task has to wait for them before
+   * it stops.
    */
   private static final int PAUSES_FOR_NODES = 10;
 
@@ -53,13 +55,19 @@ public final class NetworkStatePublisher {
   private final TopicIndex<NetworkSubscription> byTopic = new TopicIndex<>();
   private final Set<Id> changed = new LinkedHashSet<>();
 
-  /** The nodes whose {@link NetworkInterest} may have changed since the last publication. */
+  /**
+   * The nodes that may need a different part of the network state (their {@link NetworkInterest})
+   * since the last update was sent.
+   */
   private final Set<NodeId> touched = new LinkedHashSet<>();
 
   /** The last published state, or null until the first subscriber with a data plane needs it. */
   private @Nullable NetworkStateTable table;
 
-  /** The number of pauses that remain until changes that affect only nodes are published. */
+  /**
+   * The number of batching pauses that must still pass before changes that affect only node objects
+   * are sent to the worker nodes.
+   */
   private int pauses;
 
   private boolean urgent;
@@ -200,7 +208,10 @@ public final class NetworkStatePublisher {
     return taken;
   }
 
-  /** Marks the nodes whose interest may be affected by the changed object. */
+  /**
+   * Marks the nodes that may need a different part of the network state because the given object
+   * has changed.
+   */
   private void touch(StoreObject object) {
     if (object instanceof Task task && task.nodeId() != null) {
       touched.add(task.nodeId());

@@ -50,7 +50,10 @@ final class NetworkStateTable {
     }
   }
 
-  /** One version of a projected object, with its topics and its cached encodings. */
+  /**
+   * One version of an object, reduced to the fields that data planes need. The row also holds the
+   * object's cached encodings, and its topics, which determine the worker nodes that receive it.
+   */
   static final class Row {
     final StoreObject object;
     final Set<NetworkId> topics;
@@ -81,8 +84,8 @@ final class NetworkStateTable {
   }
 
   /**
-   * The old and new version of a changed row. A side is null if the object does not exist on that
-   * side, or no data plane needs it.
+   * The old and new version of a changed object in the network state. A version is null if the
+   * object does not exist at that point, or no data plane needs it.
    */
   record Update(@Nullable Row before, @Nullable Row after) {
     StoreObject latest() {
@@ -109,7 +112,10 @@ final class NetworkStateTable {
           before == null ? null : before.seenBy(former), after == null ? null : after.seenBy(next));
     }
 
-    /** Returns the union of the topics of the old and the new row. */
+    /**
+     * Returns the topics of the object's old and new version. A topic is a key, usually a network
+     * id, to which worker nodes subscribe in order to receive the object.
+     */
     Set<NetworkId> topics() {
       Set<NetworkId> topics = new HashSet<>(before == null ? Set.of() : before.topics);
       topics.addAll(after == null ? Set.of() : after.topics);
@@ -150,7 +156,10 @@ final class NetworkStateTable {
     return index.find(topics);
   }
 
-  /** Returns the row of the cluster or of a network. These objects always have a row. */
+  /**
+   * Returns the table entry of the cluster object or of a network. These objects always have an
+   * entry.
+   */
   Row row(StoreObject object) {
     return Objects.requireNonNull(bucketOf(object.id()).get(object.id()));
   }
@@ -159,14 +168,18 @@ final class NetworkStateTable {
     return buckets.get(StateChecksums.bucket(id));
   }
 
-  /** Returns the interest that all workers with a data plane have in common. */
+  /**
+   * Returns the part of the network state that every worker node with a data plane needs, whichever
+   * tasks it runs.
+   */
   NetworkInterest common() {
     return common;
   }
 
   /**
-   * Returns a cached batch with the objects of one bucket that all workers receive. The batch is
-   * meant for a worker that has no objects in this bucket.
+   * Returns a cached batch with those objects of a checksum bucket that every worker node receives.
+   * Objects are divided into buckets by id. The batch is meant for a worker that has no objects in
+   * this bucket yet.
    */
   ObjectBatch commonBucket(int bucket) {
     return commonBuckets.computeIfAbsent(
@@ -189,8 +202,8 @@ final class NetworkStateTable {
     Map<Id, Update> updates = new LinkedHashMap<>();
     Consumer<Update> note = update -> updates.put(update.latest().id(), update);
     changed.stream().filter(id -> !(id instanceof TaskId)).forEach(id -> refresh(id, note));
-    // A service refers to its networks by name, so its topics change when such a network is created
-    // or removed.
+    // A service refers to its networks by name. When such a network is created or removed, the set
+    // of worker nodes that need the service changes, so the affected scopes are collected here.
     List<String> scopes =
         updates.values().stream()
             .map(Update::latest)

@@ -118,8 +118,8 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
     }
     int level = bases.isEmpty() ? Deflater.BEST_SPEED : Deflater.DEFAULT_COMPRESSION;
     byte[] dictionary = dictionary(bases.stream().map(Encoded::bytes).toList());
-    // A batch with keys is not compressed, because the compressed size would reveal how much a key
-    // has in common with the names next to it.
+    // A batch with encryption keys is not compressed, because the compressed size would reveal how
+    // much a key has in common with the object names in the same batch.
     return new ObjectBatch(
         steps.size(),
         pack(puts, hasKeys ? Deflater.NO_COMPRESSION : level, dictionary),

@@ -34,7 +34,10 @@ final class Publication {
     }
   }
 
-  /** Returns the topics whose subscribers may be affected by this publication. */
+  /**
+   * Returns the topics (subscription keys, usually network ids) of the changed objects. Only worker
+   * nodes that subscribe to one of these topics can be affected by this update.
+   */
   Set<NetworkId> audience() {
     return updates.topics();
   }
@@ -46,8 +49,8 @@ final class Publication {
   }
 
   /**
-   * Returns the updates that may affect a worker whose interest changes from {@code former} to
-   * {@code next}.
+   * Returns the updates that may affect a worker node when the part of the network state that it
+   * needs changes from {@code former} to {@code next}.
    */
   List<Update> updatesFor(NetworkInterest former, NetworkInterest next) {
     Set<NetworkId> topics = new HashSet<>(former.topics());

@@ -61,8 +61,9 @@ public final class SavedNetworkState implements AutoCloseable {
   static final Duration PERIOD = Duration.ofMillis(250);
 
   /**
-   * How often to check while the state does not change. The check is needed because the node may
-   * get a new private key, with which the file must be encrypted again.
+   * The interval at which to check whether the network state must be saved again while it does not
+   * change. The check is needed because the node may get a new private key, with which the file
+   * must be encrypted again.
    */
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
@@ -173,8 +174,8 @@ public final class SavedNetworkState implements AutoCloseable {
       timer = loop.schedule(IDLE_PERIOD, this::end);
       watch = state.feed().follow(from.revision(), loop, this);
       if (state.view() != from) {
-        // A state that was replaced as a whole may have the same revision, so the feed would not
-        // report it.
+        // Ends the wait now, because the state has already changed. If the state was replaced as a
+        // whole, it may have the same revision, so the change feed would not report it.
         end();
       }
     }

@@ -135,7 +135,10 @@ public final class ClusterSecret {
     return new Payload(bytes.array());
   }
 
-  /** Returns one proof for each configured secret. */
+  /**
+   * Returns one proof for each configured cluster secret. A proof shows the other side of the
+   * connection that this side knows the secret.
+   */
   public List<Payload> prove(Side side, Session session) {
     return keys.stream().map(key -> proof(key, side, session)).toList();
   }

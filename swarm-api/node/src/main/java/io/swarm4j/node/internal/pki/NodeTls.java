@@ -124,7 +124,8 @@ public final class NodeTls {
   /**
    * Returns the TLS settings for Raft connections between managers.
    *
-   * @param standing returns, for a certificate, a check of whether its owner is currently a manager
+   * @param standing maps a certificate to a supplier that returns whether the certificate's owner
+   *     is currently a manager
    */
   public static RaftTls raft(
       Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {

@@ -184,7 +184,7 @@ final class RelayClient implements AutoCloseable {
         return;
       }
       if (peers.to(place.peer()) != asked) {
-        ask(); // The channel to the node was replaced during the probe.
+        ask(); // Probes again, because the channel to the node was replaced during the probe.
       } else if (status.isOk()) {
         probing = false;
         pause = FIRST_PAUSE;

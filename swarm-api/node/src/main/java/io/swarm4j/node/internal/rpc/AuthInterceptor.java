@@ -220,9 +220,10 @@ public final class AuthInterceptor implements ServerInterceptor {
 
   private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status why) {
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-    // A rejected relay call is repeated every second for each task.
+    // Logs a rejected relay call only at debug level, because it is repeated every second for each
+    // task.
     boolean repeated = LASTING.contains(method.getFullMethodName());
-    // The caller retries until there is a leader.
+    // Logs UNAVAILABLE only at debug level, because the caller retries until there is a leader.
     boolean retried = why.getCode() == Status.Code.UNAVAILABLE;
     LOG.atLevel(repeated || retried ? Level.DEBUG : Level.INFO)
         .log(

@@ -79,7 +79,11 @@ public final class KnownManagers {
     suggested.clear();
   }
 
-  /** Returns the addresses of {@link #all}, followed by the suggested and fallback addresses. */
+  /**
+   * Returns every address at which a manager may be reachable. The addresses of {@link #all} come
+   * first, followed by those that managers have reported for themselves, and then the fallback
+   * addresses.
+   */
   public synchronized List<HostPort> candidates() {
     return Stream.concat(all().stream(), others().map(HostPort::parse)).distinct().toList();
   }

@@ -141,7 +141,7 @@ public final class LeaderCalls implements AutoCloseable {
     private final ArrayDeque<HostPort> next = new ArrayDeque<>();
     private final Set<HostPort> tried = new LinkedHashSet<>();
 
-    /** The tries without an answer. Any thread may cancel them. */
+    /** The calls to managers that have not been answered yet. Any thread may cancel them. */
     private final Set<CompletableFuture<A>> open = ConcurrentHashMap.newKeySet();
 
     private Duration pause = FIRST_PAUSE;
@@ -199,8 +199,8 @@ public final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Abandons the current try and starts a new round, unless the response arrives within the grace
-     * period.
+     * Abandons the pending call to a manager and starts trying all managers again, unless the
+     * response arrives within the grace period.
      */
     void abandonSoon() {
       int present = tries;

@@ -101,7 +101,8 @@ public final class ManagerClient implements AutoCloseable {
       return known.channel;
     }
     if (known != null) {
-      known.channel.shutdown(); // Calls in progress continue.
+      // Shuts the old channel down gracefully, so that calls in progress continue.
+      known.channel.shutdown();
     }
     ManagedChannel channel = open(address, present);
     kept.put(address, new Kept(channel, present));

@@ -185,8 +185,8 @@ public record ManagerRpcService(
     Node.ManagerStatus known = node.manager();
     boolean leads = known != null && known.leader();
     Node.ManagerStatus now = new Node.ManagerStatus(leads, true, request.address(), request.raft());
-    // A needless write would change the node's version, and fail the update of a client that has
-    // just read the node.
+    // Writes only a changed status. A needless write would change the node's version, and fail the
+    // update of a client that has just read the node.
     if (!now.equals(known)) {
       tx.put(node.withManager(now));
     }
@@ -226,8 +226,8 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<Guests.Place> attach(Guests.Guest request) {
     NodeId caller = AuthInterceptor.CALLER.get().node();
-    // The id must stay the same if the request runs again, because the name of the service contains
-    // it.
+    // Generates the service id only once even if the transaction runs again, because the name of
+    // the service contains the id.
     AtomicReference<@Nullable ServiceId> id = new AtomicReference<>();
     return chain.submit(
         tx -> {

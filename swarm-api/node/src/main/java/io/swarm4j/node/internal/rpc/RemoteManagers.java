@@ -44,7 +44,10 @@ public final class RemoteManagers implements Managers {
    */
   private @Nullable StateChecksums checksums;
 
-  /** The most recent connection, whose session continues from {@code checksums}. */
+  /**
+   * The most recent connection to a manager. Its session resumes from the network state that {@code
+   * checksums} describes.
+   */
   private @Nullable Connection resumed;
 
   /**

@@ -77,7 +77,8 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
               .dispatcher()
               .streams()
               .open(message.node(), open.request(), open.credit(), part -> say(id, part));
-      // The entry is gone if the stream has already ended, and must not be added again.
+      // Uses replace instead of put, so that a stream that has already ended and removed its entry
+      // is not added again.
       streams.replace(id, OPENING, stream);
     }
 

@@ -33,8 +33,8 @@ public final class Datagrams {
   private static final Map<String, Answer> ANSWERS = new ConcurrentHashMap<>();
 
   /**
-   * For each socket, maps the actual addresses that it has sent to back to the destinations that
-   * the program specified.
+   * For each UDP socket, a map from the address to which datagrams were really sent to the
+   * destination that the program specified.
    */
   private static final Map<Object, Map<InetSocketAddress, Destination>> MEANT = new WeakHashMap<>();
 

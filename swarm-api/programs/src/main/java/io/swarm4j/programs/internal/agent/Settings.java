@@ -8,8 +8,9 @@ import java.util.Objects;
  */
 public final class Settings {
   /**
-   * The name of the environment variable that contains the port, token, address, mapped flag,
-   * relayed flag and host name, separated by spaces.
+   * The name of the environment variable that passes the Java agent's settings. Its value has the
+   * port, the token, the task's address, the flags {@link #MAPPED} and {@link #RELAYED}, and the
+   * host name, separated by spaces.
    */
   public static final String VARIABLE = "SWARM4J_AGENT";
 
