@@ -72,7 +72,8 @@ public final class Autoscaler {
     }
 
     /**
-     * Returns a policy that scales by CPU usage, with a calm period of five minutes.
+     * Returns a policy that scales by CPU usage. It scales down only after fewer tasks have been
+     * sufficient for five minutes.
      *
      * @param cores the number of cores that each task should keep busy, such as 0.5
      * @param min the minimum number of replicas, at least 1
@@ -86,8 +87,8 @@ public final class Autoscaler {
     }
 
     /**
-     * Returns a policy that scales by the number of open connections, with a calm period of five
-     * minutes.
+     * Returns a policy that scales by the number of open connections. It scales down only after
+     * fewer tasks have been sufficient for five minutes.
      *
      * @param open the number of open connections that each task should have
      * @param min the minimum number of replicas, at least 1

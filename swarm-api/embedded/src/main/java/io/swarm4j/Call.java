@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The lease on one run of a worker that runs on a schedule or on request. The worker's code
- * receives it as its argument; see {@link Workers}.
+ * The lease on one run of a job that the application declares in code, which runs on a schedule or
+ * on request. The job's code receives the lease as its argument; see {@link Workers}.
  *
  * <p>When the lease ends, the code may still finish within the stop grace period, and is
  * interrupted only after that period. The run counts as done if the code returns normally. However,
  * if the code was interrupted, or has learned from {@link #isHeld} or {@link #awaitEnd} that the
- * lease has ended, the run is repeated on another member.
+ * lease has ended, the run is repeated on another member of the cluster.
  */
 public interface Call extends Lease {
 
@@ -43,11 +43,11 @@ public interface Call extends Lease {
   Optional<Instant> due();
 
   /**
-   * Returns the value that the caller passed for a parameter.
+   * Returns the value that the caller passed for a parameter of this job run.
    *
    * @param name the name of the parameter
    * @return the value of the parameter
-   * @throws io.swarm4j.model.NotFoundException if the worker declares no such parameter
+   * @throws io.swarm4j.model.NotFoundException if the job declares no such parameter
    */
   String parameter(String name);
 }

@@ -33,10 +33,10 @@ public sealed interface Convergence {
   }
 
   /**
-   * Returns whether a new release of the service is ready and is waiting for {@link
+   * Returns whether an update of the service is on hold and is ready for the decision by {@link
    * Services#promote} or {@link Services#abort}. Such an outcome is an instance of {@link Paused}.
    *
-   * @return true if a release is waiting to be promoted or aborted
+   * @return true if an update is waiting to be promoted or aborted
    */
   default boolean isHeld() {
     return this instanceof Paused paused

@@ -152,8 +152,9 @@ public interface Faults {
   }
 
   /**
-   * A node loses power: its tasks are gone, and their peers meet silence. It starts again when the
-   * fault ends, which waits until the node is ready if it can reach the managers.
+   * Simulates a power failure of a node. The node's tasks are killed, and their peers receive no
+   * response. Ending the fault starts the node again, and waits until the node is ready if it can
+   * reach the managers.
    */
   Active powerOff(String node);
 

@@ -17,7 +17,7 @@ import java.util.List;
  *     or an empty list if the object was created or removed
  * @param text a description of the event for users
  * @param cause the reason for the event, or an empty string if none is recorded
- * @param actor the user, node or engine component (such as {@code scheduler}) that caused the
+ * @param actor the user, node or component of the swarm (such as {@code scheduler}) that caused the
  *     event, or an empty string if none is recorded
  */
 public record HistoryEntry(
@@ -53,8 +53,8 @@ public record HistoryEntry(
    *     FAILED}, or an empty list if the object was created or removed
    * @param text a description of the event for users
    * @param cause the reason for the event, or an empty string if none is recorded
-   * @param actor the user, node or engine component (such as {@code scheduler}) that caused the
-   *     event, or an empty string if none is recorded
+   * @param actor the user, node or component of the swarm (such as {@code scheduler}) that caused
+   *     the event, or an empty string if none is recorded
    */
   public HistoryEntry {
     changes = List.copyOf(changes);

@@ -3,9 +3,9 @@ package io.swarm4j;
 import io.swarm4j.agent.jvm.JvmTask;
 
 /**
- * The exclusive right of one task to do the work of a declared {@linkplain Workers worker}. The
- * worker's code receives the lease as its argument, and should work only while {@link #isHeld}
- * returns true.
+ * The exclusive right of one task to do the work of a {@linkplain Workers declared worker}, which
+ * is a singleton, shard or job that the application declares in code. That code receives the lease
+ * as its argument, and should work only while {@link #isHeld} returns true.
  *
  * <p>The lease ends when the cluster member that runs the task is closed or loses contact with the
  * majority of the members, or when the work moves to another member. Implementations are

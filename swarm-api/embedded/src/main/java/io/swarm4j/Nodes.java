@@ -265,8 +265,9 @@ public interface Nodes {
    * the possible failures.
    *
    * @param node the id, host name or unique id prefix of the node
-   * @param force whether to remove the node even if it is ready; with force, the replacements of
-   *     the node's fenced tasks also start without waiting for the old tasks' leases to expire
+   * @param force whether to remove the node even if it is ready; with force, the node's fenced
+   *     tasks (tasks that run only while they hold a lease) are also replaced without waiting for
+   *     their leases to expire
    * @return a stage that completes when the change is committed
    */
   CompletionStage<Void> removeAsync(String node, boolean force);

@@ -80,7 +80,7 @@ final class ScalingController implements Controller {
     Services services = (scope == null ? swarm : swarm.scopes().open(scope)).services();
     Service service = tx.service(name.substring(slash + 1)).orElse(null);
     if (service == null) {
-      return; // The service may be deployed after its policy.
+      return; // Does nothing yet, because the service may be deployed after its scaling policy.
     }
     if (!(service.spec().mode() instanceof ServiceMode.Replicated mode)) {
       throw new ConflictException(
@@ -254,7 +254,7 @@ final class ScalingController implements Controller {
           : OptionalDouble.of((double) nanos / span.toNanos());
     }
 
-    /** Checks whether all the given tasks were ready at the previous sample. */
+    /** Checks whether all the given tasks were already ready when the load was last sampled. */
     synchronized boolean knows(List<Task> tasks) {
       return tasks.stream().allMatch(task -> earlier.containsKey(task.id()));
     }
@@ -266,8 +266,8 @@ final class ScalingController implements Controller {
 
     /**
      * Records the replica count that is wanted now, and returns the highest count that was wanted
-     * during the calm period. Returns {@link Integer#MAX_VALUE} until a whole calm period has been
-     * observed, which prevents scaling down.
+     * during the calm period (the policy's delay before scaling down). Returns {@link
+     * Integer#MAX_VALUE} until a whole calm period has been observed, which prevents scaling down.
      */
     synchronized int mostWanted(Instant now, int replicas, Policy policy) {
       peaks.removeIf(

@@ -325,8 +325,8 @@ public interface Services {
   }
 
   /**
-   * Aborts the held release of a service asynchronously. See {@link #abort} for the details and the
-   * possible failures.
+   * Aborts a service update that is on hold (a held release) asynchronously. See {@link #abort} for
+   * the details and the possible failures.
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the updated service

@@ -141,7 +141,7 @@ public final class SimulatedSwarm implements AutoCloseable {
   }
 
   /**
-   * Checks all invariants of the engine against the whole current state.
+   * Checks all invariants of the orchestrator against the whole current state.
    *
    * @throws io.swarm4j.sim.InvariantViolation if an invariant is violated
    */

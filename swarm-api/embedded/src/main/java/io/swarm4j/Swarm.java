@@ -102,13 +102,14 @@ public final class Swarm implements AutoCloseable {
   private static final String TASK_FILES = "runtime";
 
   /**
-   * The backend with access to all scopes or, if this instance is the API of one scope, to that
-   * scope only.
+   * The API backend with access to all scopes (tenants) or, if this instance is the API of one
+   * scope, to that scope only.
    */
   private final Host engine;
 
   /**
-   * The backend that is confined to the scope in which this instance looks up and lists objects.
+   * The API backend that is confined to the scope (tenant) in which this instance looks up and
+   * lists objects.
    */
   private final Host own;
 

@@ -152,14 +152,15 @@ public interface SwarmTransaction {
   void removeService(String name);
 
   /**
-   * Promotes the held release of a service, as {@link Services#promote} does.
+   * Lets a service update that is waiting for promotion (a held release) proceed, as {@link
+   * Services#promote} does.
    *
    * @param service the name of the service
    */
   void promote(String service);
 
   /**
-   * Aborts the held release of a service, as {@link Services#abort} does.
+   * Aborts a service update that is on hold (a held release), as {@link Services#abort} does.
    *
    * @param service the name of the service
    */

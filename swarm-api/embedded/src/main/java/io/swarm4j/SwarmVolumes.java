@@ -79,8 +79,8 @@ public interface SwarmVolumes {
   }
 
   /**
-   * Releases a volume and deletes its data asynchronously. See {@link #delete} for the details and
-   * the possible failures.
+   * Removes the swarm's record of a volume and deletes the volume's data asynchronously. See {@link
+   * #delete} for the details and the possible failures.
    *
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @return a stage that completes when the change is committed

@@ -67,12 +67,15 @@ public final class Workers implements RuntimeFactory {
     this.images = images;
   }
 
-  /** {@return a new builder that has no workers} */
+  /** {@return a new builder in which no singleton, shard or job has been declared yet} */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** {@return the specs of the services and jobs that implement these workers, sorted by name} */
+  /**
+   * {@return the specs of the services and jobs that run the declared singletons, shards and jobs,
+   * sorted by name}
+   */
   public List<ServiceSpec> specs() {
     return specs;
   }
@@ -89,8 +92,8 @@ public final class Workers implements RuntimeFactory {
   }
 
   /**
-   * The code of a singleton, sharded or scheduled worker. Each task runs the code on its own
-   * thread.
+   * The application code of a singleton, a shard or a scheduled job. Each task runs the code on its
+   * own thread.
    *
    * @param <L> the type of lease that the code receives
    */
@@ -192,10 +195,10 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Adds a worker that runs on a schedule in the UTC time zone. See {@link #scheduled(String,
+     * Adds a job whose code runs on a schedule in the UTC time zone. See {@link #scheduled(String,
      * String, ZoneId, Code)} for the details.
      *
-     * @param name the name of the worker and of its job
+     * @param name the name of the job
      * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
      *     Spring
      * @param code the work to do for one run
@@ -226,10 +229,10 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Adds a worker that runs once for each {@linkplain Jobs#call call}. By default, up to 16 runs
-     * can be active at the same time.
+     * Adds a job whose code runs once for each {@linkplain Jobs#call call}. By default, up to 16
+     * runs can be active at the same time.
      *
-     * @param name the name of the worker and of its job
+     * @param name the name of the job
      * @param parameters the names of the parameters that every call must supply; a name consists of
      *     letters, digits, underscores, dots and hyphens, and must not begin with {@code SWARM_}
      * @param code the function that handles one call
@@ -242,12 +245,14 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Changes the service spec of a worker that has already been added, for example its
-     * constraints, stop grace period, restart policy or deadline.
+     * Changes the service spec of a declared worker (a singleton, sharded worker or job) that has
+     * already been added. Use it to set, for example, the constraints, stop grace period, restart
+     * policy or deadline.
      *
      * @param name the name of the worker
      * @param change a function that returns the changed spec; it must not change the name, the
-     *     image or the mode, and the service must stay fenced
+     *     image or the mode, and the service must stay fenced, which means that its tasks run only
+     *     while they hold a lease
      * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if there is no such worker, or if the function
      *     changes a part that must stay
@@ -284,7 +289,9 @@ public final class Workers implements RuntimeFactory {
       return name.toLowerCase(Locale.ROOT);
     }
 
-    /** {@return an immutable set of the workers that have been added so far} */
+    /**
+     * {@return an immutable set of the singletons, shards and jobs that have been declared so far}
+     */
     public Workers build() {
       return new Workers(
           specs.values().stream().map(spec -> WorkerSpecs.versioned(spec, version)).toList(),

@@ -38,8 +38,8 @@ final class ContainerLogReading implements AutoCloseable {
   private final LogSink sink;
 
   /**
-   * Whether this class must select the last lines itself, because the engine's {@code tail} would
-   * return the wrong lines.
+   * Whether this class must select the last lines of the log itself, because the container engine's
+   * {@code tail} option would return the wrong lines.
    */
   private final boolean exact;
 

@@ -31,7 +31,8 @@ import java.util.Set;
 record ContainerMeter(Path root, String id, long pid, boolean countsConnections) {
   private static final String UNIFIED = "";
   private static final String LISTEN = "0A";
-  private static final Set<String> OPEN = Set.of("01", "08"); // ESTABLISHED, CLOSE_WAIT
+  // The codes of the TCP states ESTABLISHED and CLOSE_WAIT.
+  private static final Set<String> OPEN = Set.of("01", "08");
 
   Usage read(EngineConnection engine) throws IOException {
     Optional<Usage> local = fromFiles();

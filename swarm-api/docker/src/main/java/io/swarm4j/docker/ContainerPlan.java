@@ -163,8 +163,9 @@ record ContainerPlan(
       nameservers.addAll(dns.nameservers());
       config.withDnsSearch(dns.search().toArray(String[]::new)).withDnsOptions(dns.options());
     }
-    // On an overlay network, the swarm's DNS server comes first. It can identify the task, and
-    // refuses queries for external names so that they go to the task's own servers.
+    // Puts the swarm's DNS server first if the task is on an overlay network. There the server can
+    // identify the task, and it refuses queries for external names so that they go to the task's
+    // own servers.
     nameservers.addAll(
         networks.endpoints().isEmpty() ? nameservers.size() : 0, networks.nameservers());
     if (!nameservers.isEmpty()) {
@@ -184,7 +185,8 @@ record ContainerPlan(
     if (wanted.swapBytes() != null) {
       config.withMemorySwap(wanted.memoryAndSwapBytes());
     } else if (context.scope() != null && limits.memoryBytes() > 0) {
-      // This disables swap, which a scope's quota would not count.
+      // Disables swap for a tenant's task, because the quota of the tenant's scope would not count
+      // swap.
       config.withMemorySwap(limits.memoryBytes());
     }
     if (wanted.memorySwappiness() != null) {

@@ -38,7 +38,7 @@ record DaemonOptions(
    * @param processes the directory in which the kernel lists processes, normally {@code /proc}
    */
   static DaemonOptions find(Path processes, Path dataRoot) {
-    // The daemon keeps this file open, which identifies its process.
+    // Identifies the daemon's process by this file, which the daemon keeps open.
     Path database = dataRoot.resolve("volumes").resolve("metadata.db");
     if (!Files.exists(database)) {
       return NONE;
@@ -143,8 +143,9 @@ record DaemonOptions(
   }
 
   /**
-   * Returns the search domain and option lines for a container's {@code resolv.conf}. The daemon's
-   * settings replace the corresponding lines of the machine.
+   * Returns the search domain and option lines for a container's {@code resolv.conf}. The Docker
+   * daemon's DNS settings replace the corresponding lines in {@code machine}, which are the host's
+   * own lines.
    */
   List<String> resolverSettings(List<String> machine) {
     List<String> lines = new ArrayList<>(machine);

@@ -135,7 +135,8 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     Ip address = wanted;
     Ip own = behind(address);
     if (!told || !own.equals(local) || !address.equals(advertised)) {
-      // Warn only for a new advertised address. Otherwise the host has just lost an address.
+      // Warns only if the advertised address is new. If it is unchanged, the host has merely lost
+      // an address.
       if (!own.equals(address) && !(told && address.equals(advertised))) {
         LOG.warn(
             "this host does not have the advertised address {}; other nodes can reach it only if"

@@ -68,7 +68,8 @@ final class DockerContainer extends SteppedContainer {
   private volatile @Nullable String id;
   private volatile boolean abandoned;
   private volatile boolean creating;
-  private boolean startTried; // Used by one thread only.
+  // Whether an attempt has been made to start the container. Only one thread uses this field.
+  private boolean startTried;
   private volatile boolean awaitsStart;
   private volatile @Nullable AutoCloseable pull;
   private volatile @Nullable InspectImageResponse image;
@@ -179,7 +180,9 @@ final class DockerContainer extends SteppedContainer {
                 () -> !abandoned);
     pull = null;
     if (abandoned) {
-      return; // The task was stopped, so no caller is waiting for the container.
+      // Skips creating the container, because the task has been stopped and no caller is waiting
+      // for it.
+      return;
     }
     creating = true;
     try {

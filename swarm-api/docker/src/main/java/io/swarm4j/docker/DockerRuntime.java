@@ -288,7 +288,7 @@ public final class DockerRuntime implements Runtime {
         return;
       }
       switch (action) {
-        case "start" -> {} // This runtime started the container itself.
+        case "start" -> {} // Ignores the event, because this runtime started the container itself.
         case "destroy" -> container.gone(id);
         case "die" -> container.died(EngineWatch.exitCode(event));
         default -> container.poll();

@@ -345,8 +345,9 @@ final class EngineContainers {
   }
 
   /**
-   * Returns the id of the standalone container that a guest task represents. If several containers
-   * have the task's label, the oldest is returned, because the others are copies.
+   * Returns the id of the standalone container that the given placeholder task represents. If
+   * several containers have the task's label, the oldest is returned, because the others are
+   * copies.
    */
   Optional<String> findGuest(TaskId task) {
     return all().stream()

@@ -43,7 +43,9 @@ final class ExistingVolumes {
       try {
         difference = difference(mount, engine.calls().inspectVolumeCmd(name).exec());
       } catch (DockerException absent) {
-        continue; // Creating the container will create the volume, or report why that failed.
+        // Skips this volume. Creating the container will create the volume, or report why that
+        // failed.
+        continue;
       }
       if (!difference.isEmpty()) {
         throw EngineFailures.startFailed(
@@ -74,8 +76,9 @@ final class ExistingVolumes {
     Map<String, String> has = Objects.requireNonNullElse(found.getOptions(), Map.of());
     Map<String, String> labels = Objects.requireNonNullElse(found.getLabels(), Map.of());
     Map<String, String> wanted = mount.driverOptions();
-    // A mount without options accepts the options of a volume that an operator created. If the
-    // mount's own stack created the volume, the options must match.
+    // Decides whether the volume's options must match the mount's. A mount without options accepts
+    // any options of a volume that an operator created, but not of a volume that the mount's own
+    // stack created.
     boolean complete =
         !wanted.isEmpty()
             || (labels.containsKey(STACK) && labels.get(STACK).equals(mount.labels().get(STACK)));

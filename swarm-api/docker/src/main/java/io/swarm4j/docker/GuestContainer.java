@@ -56,7 +56,10 @@ final class GuestContainer implements Container {
   private static final Logger LOG = LoggerFactory.getLogger(GuestContainer.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** How long the client may take to create the container before the task ends. */
+  /**
+   * How long a client may take to create its standalone container. After that time, the task that
+   * represents the container ends.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** How long to search for the first process of a container that is about to start. */
@@ -85,8 +88,8 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Creates the task's object for a standalone container that was found on the engine during
-   * recovery.
+   * Creates the representation of a standalone container that the node found on the container
+   * engine while recovering after a restart.
    *
    * @param addedTo the container's id if it was connected to the task's network after its creation,
    *     and null otherwise
@@ -180,7 +183,8 @@ final class GuestContainer implements Container {
    */
   void heard(String action) {
     if (added && action.equals("die")) {
-      // The container may restart, and newer engines report that only just before its program runs.
+      // Starts watching for a new process, because the container may restart. Newer Docker Engines
+      // report a restart only just before the program runs.
       expectStart();
     }
     if (List.of("start", "die", "destroy").contains(action)) {
@@ -246,9 +250,9 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Inspects the container, and reports its state to the agent and the data plane. For a container
-   * that was connected to the network after its creation, the returned stage completes once the
-   * data plane has applied the change.
+   * Inspects the standalone container, and reports its state to the node's agent and data plane. If
+   * the container was connected to the network after its creation, the returned stage completes
+   * once the data plane has applied the change.
    */
   private synchronized CompletionStage<Void> follow(String container) {
     InspectContainerResponse found = runtime.onEngine().inspect(container);
@@ -278,7 +282,9 @@ final class GuestContainer implements Container {
       Ip server = serverOfNode(found);
       asksEngine = server == null;
       if (pid == 0 && "created".equals(found.getState().getStatus())) {
-        expectStart(); // Newer engines report a start only just before the program runs.
+        // Starts watching for the container's process now, because newer Docker Engines report a
+        // start only just before the program runs.
+        expectStart();
       }
       return kernel.joined(task, pid, own, server);
     }

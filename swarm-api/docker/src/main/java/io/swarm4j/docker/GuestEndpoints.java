@@ -85,11 +85,11 @@ final class GuestEndpoints {
   }
 
   /**
-   * Returns the names of the engine's networks to which a container is connected on behalf of one
-   * task.
+   * Returns the names of the container engine's networks to which a standalone container is
+   * connected on behalf of one placeholder task.
    *
-   * @param added the task for which an endpoint was added later, or null for the task with which
-   *     the container was created
+   * @param added the task whose network was connected after the container's creation, or null for
+   *     the task with which the container was created
    */
   static Set<String> networks(InspectContainerResponse container, @Nullable TaskId added) {
     Map<String, Optional<TaskId>> places = places(container);

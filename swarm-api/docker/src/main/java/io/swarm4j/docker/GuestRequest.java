@@ -57,8 +57,9 @@ final class GuestRequest {
       }
     }
     JsonNode own = host.path("Dns");
-    // The swarm's DNS server leaves external names to the container's own servers, but only if the
-    // task's spec lists them. Otherwise a container with its own servers is left unchanged.
+    // Puts the swarm's DNS server before the container's own servers. The swarm's server leaves
+    // external names to those servers only if the task's spec lists them. If it does not, a
+    // container with its own servers keeps its DNS settings.
     ObjectNode all = body.withObject("/Labels");
     boolean known =
         !networks.endpoints().isEmpty() && task.service().task().container().dns() != null;

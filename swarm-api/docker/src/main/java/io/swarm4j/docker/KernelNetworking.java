@@ -148,7 +148,7 @@ final class KernelNetworking implements ContainerNetworking {
 
   private synchronized void provide(TaskId task, String name, Overlay overlay, int mtu) {
     used.computeIfAbsent(task, id -> new TreeSet<>()).add(name);
-    removeUnused(); // An unused network may still occupy this subnet.
+    removeUnused(); // Removes unused networks first, because one may still occupy this subnet.
     try {
       if (networks.provide(name, overlay, mtu)) {
         await(node.thenCompose(KernelNode::restoreBridges), "the bridge of network " + name);
@@ -290,7 +290,7 @@ final class KernelNetworking implements ContainerNetworking {
   private void removeUnused() {
     used.values().forEach(unused::removeAll);
     // A network that cannot be removed is retried when the next task is attached or detached.
-    if (unused.removeIf(networks::remove)) { // what stays is tried with the next task
+    if (unused.removeIf(networks::remove)) {
       Callbacks.thenAccept(node, KernelNode::restoreBridges);
     }
   }

@@ -62,8 +62,8 @@ abstract class LogFrames extends EngineStream<Frame> {
   }
 
   /**
-   * Delivers the long lines that may be complete without a terminator. This is called when no more
-   * bytes have followed.
+   * Delivers the buffered long lines that may be complete although they lack a line terminator.
+   * This is called when no further bytes have arrived.
    */
   final void endLines() {
     synchronized (unfinished) {

@@ -60,8 +60,8 @@ final class LogPosition {
   }
 
   /**
-   * Sets the start of the reading before any line has been read, so that a resumed read skips
-   * earlier lines.
+   * Sets the time from which the log is read, before any line has been read. A read that resumes
+   * after a reconnect then skips earlier lines.
    */
   void startAt(Instant time) {
     first = time;

@@ -105,8 +105,9 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   /**
-   * Returns the mounts with the engine's socket replaced by this socket. If a mount is replaced,
-   * this method blocks for up to 30 seconds until the socket is served.
+   * Returns the mounts with each bind mount of the container engine's socket replaced by a mount of
+   * this node's API socket. If a mount is replaced, this method blocks for up to 30 seconds until
+   * the node serves the socket.
    */
   List<Mount> inPlace(List<Mount> mounts) {
     if (mounts.stream().noneMatch(this::isOfEngine)) {

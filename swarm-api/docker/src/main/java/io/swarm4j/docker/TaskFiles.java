@@ -37,7 +37,7 @@ final class TaskFiles {
   private final EngineAddress engine;
   private final Path root;
 
-  /** The engine's data directory, or null if this process cannot see it. */
+  /** The container engine's data directory, or null if this process cannot see it. */
   private final @Nullable Path containers;
 
   /**
@@ -46,7 +46,8 @@ final class TaskFiles {
    */
   private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
 
-  private boolean claimed; // Guarded by this.
+  // Whether this process has marked the directory as its own. Guarded by this.
+  private boolean claimed;
 
   TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner) {
     this.engine = engine;
@@ -77,8 +78,9 @@ final class TaskFiles {
   }
 
   /**
-   * Marks the directory as owned by this process. If the process is killed, the directory is kept
-   * for the node's next run for as long as the engine's data directory exists.
+   * Marks the directory of the task files as owned by this process. If the process is killed, the
+   * directory is kept for the node's next run, but only as long as the container engine's data
+   * directory exists.
    */
   private synchronized void claim() {
     if (!claimed && containers != null) {
@@ -169,7 +171,7 @@ final class TaskFiles {
     try {
       Files.deleteIfExists(folder);
     } catch (DirectoryNotEmptyException used) {
-      // Other tasks, possibly of another node, still use the directory.
+      // Keeps the directory, because other tasks, possibly of another node, still use it.
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

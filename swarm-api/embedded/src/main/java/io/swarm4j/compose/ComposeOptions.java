@@ -272,7 +272,10 @@ public final class ComposeOptions {
       return this;
     }
 
-    /** Changes nothing: unknown and unsupported keys are warnings unless {@link #strict} is set. */
+    /**
+     * Has no effect. Unknown and unsupported keys are always warnings, unless {@link #strict} is
+     * set.
+     */
     public Builder lenient(boolean dropUnsupported) {
       return this;
     }

@@ -52,8 +52,8 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
         String problem = "an external " + kind + " takes no settings but its name; remove this key";
         if (kind.equals("volume")) {
           other.fault(
-              // For a volume this is always an error, because nodes would create the volume without
-              // the intended settings.
+              // An extra key of an external volume is always an error, because nodes would create
+              // the volume without the intended settings.
               Code.CONTRADICTION, "", problem);
         } else {
           other.drop(Code.CONTRADICTION, "", problem);

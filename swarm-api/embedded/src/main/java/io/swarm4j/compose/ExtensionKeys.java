@@ -54,7 +54,10 @@ final class ExtensionKeys {
     return nearest(key).filter(extension::equals).isPresent();
   }
 
-  /** Returns the full path of the extension key that the user probably meant by an unknown key. */
+  /**
+   * Returns the full path of the Swarm4J extension key ({@code x-...}) of which an unknown compose
+   * key is probably a misspelling.
+   */
   static Optional<String> meant(String key) {
     return nearest(key).map(PATHS::get);
   }

@@ -69,7 +69,8 @@ final class PortReader {
   }
 
   /**
-   * Compose publishes one port on several addresses, such as 127.0.0.1 and ::1, by several items.
+   * Merges the ports that differ only in their bind address. A compose file needs one item for each
+   * address to publish a port on several addresses, such as 127.0.0.1 and ::1.
    */
   private static List<Placed<PortSpec>> merged(List<Placed<PortSpec>> ports) {
     Map<Object, Placed<PortSpec>> merged = new LinkedHashMap<>();

@@ -46,8 +46,8 @@ final class ProjectImports {
   }
 
   /**
-   * Reads one item of {@code include} as a project of its own. Its folder is that of its first
-   * file, unless {@code project_directory} names another.
+   * Reads one item of a compose file's {@code include} as a separate project. The project's folder
+   * is that of the item's first file, unless {@code project_directory} names another.
    */
   private Yaml included(Yaml item, int depth) {
     Yaml merged = Tree.mapping(item.mark());
@@ -155,9 +155,11 @@ final class ProjectImports {
   }
 
   /**
-   * Reads another file and makes its relative paths absolute. Returns null after a fault.
+   * Reads an imported compose file and makes its relative paths absolute. Returns null after
+   * recording an error.
    *
-   * @param folder where relative paths start, or null for the folder of the file
+   * @param folder the folder against which relative paths are resolved, or null for the folder of
+   *     the imported file
    */
   private @Nullable Yaml load(
       Value at, @Nullable Path folder, Map<String, String> variables, int depth) {
@@ -218,7 +220,8 @@ final class ProjectImports {
         words.addAll(Tree.items(command));
       }
     } catch (IllegalArgumentException malformed) {
-      return command; // ProgramReader reports it
+      // Leaves the malformed command unchanged, because ProgramReader reports the error later.
+      return command;
     }
     Yaml first = words.isEmpty() ? null : programPath(words.get(0), folder, "[^/$][^$]*/[^$]*");
     if (first == null || first.equals(words.get(0))) {
@@ -228,7 +231,11 @@ final class ProjectImports {
     return Tree.sequence(command.mark(), words);
   }
 
-  /** Version 0.4.0 started these paths at the first file, which counts if only that path exists. */
+  /**
+   * Resolves a relative program path against {@code folder}, the folder of the imported file.
+   * Swarm4J 0.4.0 resolved such paths against the folder of the first compose file, so the path is
+   * left unchanged if it exists only there.
+   */
   private Yaml programPath(Yaml node, Path folder, String relative) {
     String text = reading.quietly(node).replaceFirst("/\\*$", "");
     boolean former =

@@ -91,7 +91,10 @@ final class ProjectTranslation {
         : reading.options().profiles();
   }
 
-  /** Renames the services in the mapping under a key. Their former names remain as aliases. */
+  /**
+   * Renames the services that are the keys of the mapping under {@code key}, so that their names
+   * contain no dots. Their former names remain as aliases.
+   */
   private Yaml withoutDots(Yaml node, String key) {
     Yaml section = Tree.get(node, key);
     if (section == null) {
@@ -138,7 +141,8 @@ final class ProjectTranslation {
     Yaml service = new SharedNamespaces(services, reading).translate(name, written);
     for (String key : List.of("command", "entrypoint")) {
       if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {
-        service = Tree.without(service, key); // null asks for the default of the image
+        // Drops the key, because a null value selects the image's default.
+        service = Tree.without(service, key);
       }
     }
     Yaml build = Tree.get(service, "build");

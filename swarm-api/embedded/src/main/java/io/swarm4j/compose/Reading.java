@@ -73,7 +73,8 @@ final class Reading {
   }
 
   /**
-   * Gives the file Compose's meaning, which includes the variable {@code COMPOSE_PROJECT_NAME}.
+   * Makes this pass interpret the file as {@code docker compose} does, which also defines the
+   * variable {@code COMPOSE_PROJECT_NAME}.
    *
    * @param name the {@code name} at the top level of the file, or an empty string
    */
@@ -92,7 +93,10 @@ final class Reading {
     return Collections.unmodifiableMap(variables);
   }
 
-  /** Returns the variables at a place, which are different in an included file. */
+  /**
+   * Returns the interpolation variables that apply at a position in a compose file. An included
+   * file can have its own variables.
+   */
   Map<String, String> variables(Mark place) {
     return included.getOrDefault(place.file(), variables());
   }
@@ -144,7 +148,7 @@ final class Reading {
   }
 
   /**
-   * Adds to the amount of data that the file has generated.
+   * Adds {@code objects} to the total amount of data to which the compose file has expanded.
    *
    * @throws ComposeException if the total exceeds {@link Limits#PRODUCED}
    */
@@ -257,7 +261,10 @@ final class Reading {
     return quietly(raw, variables);
   }
 
-  /** Returns the text under a path of keys with its variables filled in, and reports nothing. */
+  /**
+   * Returns the text under a path of keys with its variables substituted, or an empty string if
+   * there is no such text. No errors or warnings are recorded.
+   */
   String quietly(@Nullable Yaml node, String... path) {
     Yaml found = Tree.get(node, path);
     return found == null ? "" : quietly(Tree.text(found), variables(found.mark()));
@@ -265,7 +272,8 @@ final class Reading {
 
   private String quietly(String raw, Map<String, String> values) {
     if (produced > Limits.PRODUCED) {
-      // The size limit is exceeded. The error is reported when the file next generates data.
+      // Skips the substitution, because the size limit is exceeded. The error is reported when the
+      // file next generates data.
       return raw;
     }
     try {
@@ -298,7 +306,8 @@ final class Reading {
   private void report(Origins origins, Fault fault) {
     Value at = origins.of(fault.path());
     if (origins.isWhole(at) ? faultyPaths.contains(at.path()) : isFaulty(at.path())) {
-      return; // The reader has already recorded a more specific error for this position.
+      // Skips this error, because a more specific one has already been recorded for this position.
+      return;
     }
     String value = "'" + Value.shorten(fault.value()) + "'" + at.written(fault.value());
     String message =

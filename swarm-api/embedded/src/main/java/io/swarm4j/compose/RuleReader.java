@@ -69,8 +69,8 @@ final class RuleReader {
   }
 
   /**
-   * Returns a copy of the placement with the rules from {@code x-swarm4j} and from the labels
-   * added.
+   * Returns a copy of the placement that also has the placement rules from the service's {@code
+   * x-swarm4j} section and from its labels.
    */
   Placement addTo(Placement placement) {
     Origins origins =

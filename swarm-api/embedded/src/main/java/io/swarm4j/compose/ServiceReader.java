@@ -222,7 +222,8 @@ final class ServiceReader {
   private static EndpointSpec endpoint(ComposeFields service, ComposeFields deploy) {
     EndpointSpec.EndpointMode mode = DeployReader.endpointMode(deploy);
     List<Placed<PortSpec>> ports = PortReader.published(service);
-    // The indexes in EndpointSpec's errors count only the ports that have a fixed published port.
+    // Lists only the ports that have a fixed published port, because the indexes in the errors of
+    // EndpointSpec count only those ports.
     List<Value> fixed =
         ports.stream().filter(port -> port.spec().published() != 0).map(Placed::at).toList();
     Origins origins = Origins.at(service.at("ports")).putAll("ports", fixed);

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class ServiceSelection {
   private ServiceSelection() {}
 
-  /** Returns the file with the selected services only. */
+  /**
+   * Returns the compose file with only the services that the options select and their dependencies,
+   * and without the excluded services.
+   */
   static Yaml apply(Yaml root, Reading reading) {
     Set<String> chosen = reading.options().services();
     Set<String> excluded = reading.options().excludedServices();
@@ -132,7 +135,10 @@ final class ServiceSelection {
     }
   }
 
-  /** Returns the keys of a mapping, or the names or sources in a list. */
+  /**
+   * Returns the keys of a YAML mapping. For a list, returns the text of each scalar item and the
+   * {@code source} of each mapping item.
+   */
   private static List<String> names(@Nullable Yaml node, Reading reading) {
     List<String> names = new ArrayList<>(Tree.entries(node).keySet());
     if (node instanceof Yaml.Sequence list) {

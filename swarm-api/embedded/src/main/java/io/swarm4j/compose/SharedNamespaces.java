@@ -20,7 +20,10 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
   private static final String NETWORK_MODE = "network_mode";
   private static final String VOLUMES_FROM = "volumes_from";
 
-  /** Returns the service that {@code network_mode} names, or an empty string. */
+  /**
+   * Returns the NAME in a service's {@code network_mode: service:NAME}, or an empty string if the
+   * service has no such setting.
+   */
   static String networkOwner(@Nullable Yaml service, Reading reading) {
     String mode = reading.quietly(service, NETWORK_MODE);
     return mode.startsWith(SERVICE) ? mode.substring(SERVICE.length()) : "";
@@ -34,7 +37,9 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
     Yaml key = Tree.get(service, NETWORK_MODE);
     String owner = networkOwner(service, reading);
     if (key == null || !services.containsKey(owner)) {
-      return service; // the reader reports the key
+      // Leaves the service unchanged. An unusable network_mode is reported later, when the service
+      // is read.
+      return service;
     }
     Mark at = key.mark();
     reading.warn(
@@ -64,7 +69,10 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
         "environment");
   }
 
-  /** Replaces {@code localhost} in all texts below a node. */
+  /**
+   * Replaces {@code localhost} with the service name {@code owner} in all scalars of a YAML node
+   * and its descendants.
+   */
   private static Yaml calling(String owner, Yaml node) {
     if (node instanceof Yaml.Scalar text) {
       return new Yaml.Scalar(

@@ -30,8 +30,11 @@ final class YamlMerge {
   private final Map<String, Function<Yaml, String>> identities;
 
   /**
-   * @param filledIn puts the values of variables into a text
-   * @param project whether a null command resets the command below it, as in Docker Compose
+   * Creates a merger of compose files.
+   *
+   * @param filledIn substitutes the variables in a text
+   * @param project whether a null command in a later file resets the command of the earlier files,
+   *     as in Docker Compose
    */
   YamlMerge(UnaryOperator<String> filledIn, boolean project) {
     this.project = project;

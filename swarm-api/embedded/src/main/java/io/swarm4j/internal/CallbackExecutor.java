@@ -169,8 +169,9 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   /**
-   * Unwraps a stage returned by {@link #of} for a caller that only blocks on the result. If the
-   * wrapper has no dependent stages, it is then completed without waking a callback thread.
+   * Returns the future behind a stage that {@link #of} has wrapped, for a caller that only blocks
+   * on the result. If the wrapper has no dependent stages, it is later completed without waking a
+   * callback thread.
    */
   static <T> CompletableFuture<T> origin(CompletionStage<T> stage) {
     if (!(stage instanceof Result<T> result)) {

@@ -155,7 +155,8 @@ public final class Folders {
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException gone) {
-            return FileVisitResult.CONTINUE; // The log may delete obsolete files during the walk.
+            // Skips the file, because the managers' log may delete obsolete files during the walk.
+            return FileVisitResult.CONTINUE;
           }
         };
     try {

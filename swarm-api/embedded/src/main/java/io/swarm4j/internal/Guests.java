@@ -109,7 +109,9 @@ public final class Guests {
      */
     public ServiceSpec in(ServiceSpec spec) {
       if (!spec.labels().getOrDefault(GuestServices.CONTAINER_LABEL, container).equals(container)) {
-        return spec; // This container is a copy that inherited the labels of the original.
+        // Leaves the spec unchanged, because this container is only a copy that inherited the
+        // labels of the original.
+        return spec;
       }
       Map<String, String> labels = new LinkedHashMap<>(spec.labels());
       labels.put(GuestServices.LABEL, name);

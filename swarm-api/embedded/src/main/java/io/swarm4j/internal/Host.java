@@ -73,15 +73,20 @@ public final class Host implements AutoCloseable {
   private final @Nullable ScopeId scopeId;
   private final Host defaultScope;
 
-  /** Caches the confined host of each named scope. Only the root host uses this map. */
+  /**
+   * Caches the API backend that is confined to each tenant's scope. Only the root backend, which
+   * sees all scopes, uses this map.
+   */
   private final Map<ScopeId, Host> tenants = new ConcurrentHashMap<>();
 
-  /** The size of {@link #tenants} at which the hosts of removed scopes are next evicted. */
+  /**
+   * The size of {@link #tenants} at which the cached backends of removed scopes are next evicted.
+   */
   private volatile int sweepAt;
 
   /**
-   * Creates a root host, which sees all scopes. The host runs its internal watchers and timers on
-   * {@code watchLoop}, but does not close that loop.
+   * Creates the root instance of this API backend, which sees the objects of all scopes (tenants).
+   * It runs its internal watchers and timers on {@code watchLoop}, but does not close that loop.
    */
   public Host(
       SwarmOptions options,
@@ -129,7 +134,7 @@ public final class Host implements AutoCloseable {
     this.defaultScope = this;
   }
 
-  /** Returns the host that is confined to the given named scope. */
+  /** Returns the API backend that is confined to the given tenant's scope. */
   public Host in(Scope named) {
     requireOperator("other scopes");
     Map<ScopeId, Host> hosts = whole.tenants;
@@ -152,15 +157,16 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Returns this host if it is confined to a scope, and otherwise the host of the default scope.
+   * Returns this API backend if it is confined to a scope (tenant), and otherwise the backend of
+   * the default scope.
    */
   public Host confined() {
     return defaultScope;
   }
 
   /**
-   * Returns the root host, which sees all scopes. The caller must not reveal objects of other
-   * scopes to a tenant.
+   * Returns the root API backend, which sees all scopes (tenants). The caller must not reveal
+   * objects of other scopes to a tenant.
    */
   public Host whole() {
     return whole;
@@ -175,14 +181,14 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Returns the id of the named scope to which this host is confined, or null if the host is not
-   * confined to a named scope.
+   * Returns the id of the tenant's scope to which this API backend is confined, or null if it is
+   * not confined to a tenant's scope.
    */
   public @Nullable ScopeId scopeId() {
     return scopeId;
   }
 
-  /** Returns whether this host is confined to a named scope. */
+  /** Returns whether this API backend is confined to the scope of one tenant. */
   public boolean isTenant() {
     return scopeId != null;
   }
@@ -347,12 +353,14 @@ public final class Host implements AutoCloseable {
    * @param limit the maximum grace period of a task
    */
   public void close(Duration limit) {
-    if (whole == this) { // A confined host owns no resources.
+    // Only the root backend owns resources. A backend that is confined to a scope has nothing to
+    // release.
+    if (whole == this) {
       nodes.close(this, limit);
     }
   }
 
-  /** Fails all pending waits and stops the threads that this host owns. */
+  /** Fails all pending waits and stops the threads that this API backend owns. */
   public void release() {
     chain.close();
     watches.close();
@@ -370,8 +378,9 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Ends the calls that wait for their turn, so that the leader does not start them after this host
-   * has closed. Waits briefly for the leader, and does not fail if there is none.
+   * Withdraws the job calls of this process that are still queued, so that the leader does not
+   * start their runs after this API backend has closed. Waits briefly for the leader, and does not
+   * fail if there is none.
    */
   public void withdrawCalls() {
     CompletableFuture<?>[] withdrawals =
@@ -384,7 +393,7 @@ public final class Host implements AutoCloseable {
     }
   }
 
-  /** Closes the host, giving tasks at most {@link #CLOSE_LIMIT} to stop. */
+  /** Closes this API backend, giving tasks at most {@link #CLOSE_LIMIT} to stop. */
   @Override
   public void close() {
     close(CLOSE_LIMIT);

@@ -61,7 +61,10 @@ public final class InstalledPrograms {
     }
   }
 
-  /** See {@link io.swarm4j.StandIn#announce}. */
+  /**
+   * Logs once which installed program substitutes for an image, and returns that message. See
+   * {@link io.swarm4j.StandIn#announce}.
+   */
   public static String announce(String product, String version, String repository, String tag) {
     String sentence = product + " " + version + " stands in for " + repository + ":" + tag;
     if (ANNOUNCED.add(sentence)) {

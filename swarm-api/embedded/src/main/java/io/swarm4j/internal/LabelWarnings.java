@@ -95,8 +95,9 @@ public final class LabelWarnings {
     if (parts.length < 2 || Nearest.of(parts[0], List.of("swarm4j")).isEmpty()) {
       return Optional.empty();
     }
-    // If the prefix is only similar to "swarm4j.", as "io.swarm4j." on containers is, warn only if
-    // the rest of the name matches a known label exactly.
+    // Suggests the known label that was probably meant. If the prefix only resembles "swarm4j.", as
+    // the container label prefix "io.swarm4j." does, the rest of the name must match a known label
+    // exactly.
     Optional<String> meant =
         ours
             ? Nearest.setting(parts[1], KINDS.keySet())

@@ -133,8 +133,9 @@ public final class ProgramImages {
   }
 
   /**
-   * Returns the program of the first stand-in that knows a normalized image, under its own name or
-   * under the name that it has without the host and folders of a registry mirror.
+   * Returns the local program that substitutes for a container image, from the first {@link
+   * StandIn} that knows the image. If none knows it, the lookup is repeated without the host and
+   * folders of a registry mirror in the image's name. The name must be normalized.
    */
   public static Optional<ProgramSpec> standIn(String image) {
     String repository = ImageNames.repository(image);

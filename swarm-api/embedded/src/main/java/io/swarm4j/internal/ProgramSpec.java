@@ -64,7 +64,7 @@ public record ProgramSpec(
 
   /** See {@link io.swarm4j.Program#withAdaptation}. */
   public interface Adaptation {
-    /** Returns the program for a service with these variables. */
+    /** Returns {@code program} adapted to a service that has the given environment variables. */
     ProgramSpec apply(ProgramSpec program, Map<String, String> variables);
   }
 }

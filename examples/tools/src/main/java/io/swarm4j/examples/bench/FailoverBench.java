@@ -31,7 +31,8 @@ final class FailoverBench {
   private final List<BenchProcess> managers = new ArrayList<>();
   private final List<CountingWriter> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
-  private int survivor; // The index of a manager that was not killed last, and so knows the leader.
+  // The index of a manager other than the one that was killed last. That manager knows the leader.
+  private int survivor;
   private final AtomicReference<Kill> open = new AtomicReference<>();
 
   /**

@@ -126,7 +126,7 @@ final class LossBench {
   }
 
   private void create() {
-    // Otherwise the drains would eventually move all tasks to the manager.
+    // Keeps tasks off the manager. Otherwise the drains would eventually move all tasks there.
     swarm.nodes().availability("m1", Availability.DRAIN);
     for (int i = 0; i < services; i++) {
       String name = "pay" + i;

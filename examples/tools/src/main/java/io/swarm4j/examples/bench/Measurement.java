@@ -31,8 +31,8 @@ record Measurement(
   }
 
   /**
-   * Returns a copy of this measurement whose {@code peer} text shows another program's median and
-   * the ratio of this median to it.
+   * Returns a copy of this measurement that is compared with another program. The copy's {@code
+   * peer} text shows the other program's median and the ratio of this median to it.
    */
   Measurement beside(String program, Measurement theirs) {
     String text = program + " " + rounded(theirs.median()) + " " + theirs.unit;

@@ -27,7 +27,7 @@ final class SessionsBench implements AutoCloseable {
   private static final int UPDATED_TASKS = 10;
   private static final int PUBLISHED_EVERY = 10;
   private static final int FIRST_PORT = 8000;
-  // The wait lets the leader's JIT compiler finish.
+  // The waiting time per worker node, which lets the leader's JIT compiler finish.
   private static final int SETTLE_MILLIS_PER_WORKER = 6;
   private static final int SAMPLE_MILLIS = 5_000; // This is one heartbeat period.
   private static final int WARM_UP_UPDATES = 2;
@@ -68,7 +68,7 @@ final class SessionsBench implements AutoCloseable {
   private void measure() throws IOException, InterruptedException {
     List<BenchProcess> managers =
         IntStream.rangeClosed(1, MANAGERS).mapToObj(i -> start("m" + i)).toList();
-    // This is the only worker that keeps the network state it receives.
+    // This is the only worker node that keeps the network state it receives.
     BenchProcess worker = start("w1");
     connect(managers, worker);
     deploy(managers.get(0));

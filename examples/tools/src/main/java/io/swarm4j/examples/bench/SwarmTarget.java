@@ -94,7 +94,8 @@ final class SwarmTarget implements CommitTarget {
 
           @Override
           public void lost() {
-            // The benchmark fails at its next write.
+            // Nothing needs to be done when leadership is lost, because the benchmark fails at its
+            // next write.
           }
         });
     loops.add(loop);

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes through the public API of a swarm with three managers in this JVM, each with its own
- * directory. Each write is a transaction with a request id, so it also stores a receipt for
- * deduplication.
+ * directory. Each write is a transaction with a request id, so the swarm also stores a record of
+ * the request for deduplication.
  */
 final class TransactionTarget implements CommitTarget {
   private final BenchFolder folder = BenchFolder.make();

@@ -8,7 +8,7 @@ import java.util.List;
  * and is dropped in {@code service create}.
  */
 final class Flags {
-  /** Options with which a container still starts and keeps running. */
+  /** The docker CLI options with which a container still starts and keeps running. */
   static final List<String> HARMLESS =
       List.of(
           "--env[-add] <A=1|A=2|B=|C=x~y|SLOT={{.Task.Slot}}|NAME={{.Service.Name}}>",
@@ -133,7 +133,10 @@ final class Flags {
           "--subnet 10.77.3.0/24 --gateway 10.77.3.<1|254>",
           "--subnet 10.77.4.0/24 --ip-range 10.77.4.128/25");
 
-  /** Properties of a service in a stack file. */
+  /**
+   * The compose file keys, with alternative values, from which the services of random stack files
+   * are built.
+   */
   static final List<String> STACK =
       List.of(
           "environment: {A: \"<1|2>\"}",

@@ -110,10 +110,11 @@ final class Sequences {
                       : kind < 30 && update
                           ? Flags.REMOVALS
                           : kind < 50 && !runs ? Flags.ANY : Flags.HARMLESS));
-      // Docker never releases the networks of a job's tasks.
+      // Detects a network option on a job, because Docker never releases the networks of a job's
+      // tasks.
       boolean leaks = jobs.contains(service.toLowerCase(Locale.ROOT)) && flag.contains("--network");
-      // Both swarms accept a relative mount path and then reject one task after another, so they
-      // never settle.
+      // Detects a relative mount path. Both swarms accept it and then reject one task after
+      // another, so they never settle.
       boolean loops = runs && flag.contains("=relative");
       if (!leaks && !loops) {
         flags.add(flag.replace("[-add]", update ? "-add" : ""));

@@ -85,9 +85,9 @@ final class Side implements AutoCloseable {
   }
 
   /**
-   * Requests the removal of the objects that sequences create, and returns whether none was left.
-   * Call it repeatedly until it returns true, at which point it also resets the node and the swarm
-   * settings.
+   * Requests the removal of the services and other objects that the test's command sequences
+   * create, and returns whether none was left. Call this method repeatedly until it returns true.
+   * That last call also resets the node and the swarm settings.
    */
   boolean clear() {
     boolean clean = removeAll("services", "ID");

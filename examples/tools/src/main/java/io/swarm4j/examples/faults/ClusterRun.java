@@ -71,8 +71,8 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Returns the period of the scheduled job in seconds, chosen so that at least two runs are due
-   * within the failover time.
+   * Returns the period of the scheduled job in seconds. It is chosen so that at least two runs are
+   * due within the failover time, in which work must move off a lost node.
    */
   private static int period(Duration failover) {
     return IntStream.of(30, 10, 5, 2)
@@ -234,7 +234,7 @@ final class ClusterRun implements AutoCloseable {
               held.entrySet().stream()
                   .allMatch(
                       part -> cluster.resource().hasSuccessor(part.getKey(), part.getValue())));
-      // An original that was still working would write during this time.
+      // Waits long enough that the original process would write again if it were still working.
       Thread.sleep(failover.toMillis());
     }
     return "the copy replaced the original";
@@ -249,9 +249,9 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Performs the action and waits for as long as a fault should last. A third of the faults end at
-   * a random moment within the failover time, and the others last until the member's work runs
-   * elsewhere.
+   * Performs {@code action} during a member's fault, and waits until the fault should end. A third
+   * of the faults end at a random moment within the failover time (the configured time within which
+   * work moves off a lost node). The others last until the member's work runs elsewhere.
    *
    * @param listens whether the faulty member still accepts commands on its standard input
    * @return a description of the outcome
@@ -267,7 +267,8 @@ final class ClusterRun implements AutoCloseable {
       return "the fault ended after " + millis + " ms";
     }
     Duration takeover = cluster.awaitTakeover(member, held, since);
-    if (action != Action.RESTORE) { // A restore has no guaranteed failover time.
+    // A restore from a backup is not counted, because it has no guaranteed failover time.
+    if (action != Action.RESTORE) {
       takeovers++;
       timely += takeover.compareTo(promised) <= 0 ? 1 : 0;
     }
@@ -293,7 +294,9 @@ final class ClusterRun implements AutoCloseable {
         order(other, "demote " + name);
         Instant end = Instant.now().plus(failover);
         while (!other.ask("remove " + name).startsWith("OK") && Instant.now().isBefore(end)) {
-          Thread.sleep(20); // The removal is rejected while the member still counts as ready.
+          // Retries after a pause, because the removal is rejected while the member still counts as
+          // ready.
+          Thread.sleep(20);
         }
       }
       case CLOCK_BACK -> clock.require("clock " + CLOCK_STEP.negated());
@@ -321,8 +324,8 @@ final class ClusterRun implements AutoCloseable {
       case OTHER_FAILOVER, OTHER_SECRET -> cluster.restart(member);
       case OTHER_LIST -> {
         cluster.restart(member);
-        // Do not wait for the member to become healthy, because an address in its list never
-        // answers.
+        // Sleeps instead of waiting for the member to become healthy, because one address in its
+        // member list never answers.
         Thread.sleep(failover.toMillis());
         cluster.changeList(member);
         cluster.restart(member);

@@ -89,7 +89,10 @@ final class FencedResource {
         .anyMatch(lost -> !due.isBefore(lost.getKey()) && due.isBefore(lost.getValue()));
   }
 
-  /** Returns the holder with the highest token for each part. */
+  /**
+   * Returns the lease holder with the highest fencing token for the singleton and for each shard,
+   * by name.
+   */
   synchronized Map<String, Holder> holders() {
     Map<String, Holder> newest = new TreeMap<>();
     parts.forEach((part, holders) -> newest.put(part, holders.lastEntry().getValue()));
@@ -105,8 +108,8 @@ final class FencedResource {
   }
 
   /**
-   * Returns when a later holder of the part first wrote on a different member than {@code from}, or
-   * an empty result if none has.
+   * Returns when the singleton or shard named {@code part} was first written by a later lease
+   * holder on a different member than {@code from}, or an empty result if that has not happened.
    */
   synchronized Optional<Instant> takenOver(String part, Holder from) {
     return holdersOf(part).tailMap(from.token(), false).values().stream()
@@ -116,7 +119,8 @@ final class FencedResource {
   }
 
   /**
-   * Returns whether a part has had a holder with a higher token than {@code from}, on any member.
+   * Returns whether the singleton or shard named {@code part} has had a lease holder with a higher
+   * fencing token than {@code from}, on any member.
    */
   synchronized boolean hasSuccessor(String part, Holder from) {
     return holdersOf(part).higherKey(from.token()) != null;
@@ -140,8 +144,8 @@ final class FencedResource {
   }
 
   /**
-   * Returns a description of each shared token, each overlap of holders, and each lost or
-   * duplicated scheduled run.
+   * Returns a description of each violation: a fencing token that several tasks shared, two lease
+   * holders that were active at the same time, or a scheduled run that was lost or duplicated.
    */
   synchronized List<String> violations() {
     List<String> found = new ArrayList<>(sharedTokens);
@@ -163,15 +167,17 @@ final class FencedResource {
   }
 
   /**
-   * Adds a description of each holder that still wrote after a successor had begun.
+   * Adds to {@code found} a description of each lease holder that still wrote after a later holder
+   * had begun to write.
    *
-   * @param afterPause true to collect only the overlaps that a pause explains, or false to collect
-   *     only the others
+   * @param afterPause true to collect only the overlaps that a process pause explains, or false to
+   *     collect only the others
    */
   private void overlaps(boolean afterPause, List<String> found) {
     parts.forEach(
         (part, holders) -> {
-          Holder next = null; // This is the earliest starter among the holders with a higher token.
+          // Of the lease holders with a higher fencing token, this is the one that started first.
+          Holder next = null;
           for (Holder holder : holders.descendingMap().values()) {
             if (next != null
                 && holder.last().isAfter(next.first())
@@ -190,9 +196,9 @@ final class FencedResource {
   }
 
   /**
-   * Returns whether a pause explains why a holder overlapped with its successor. The pause must
-   * have begun before the successor's first write, and the holder must have stopped within a second
-   * of resuming.
+   * Returns whether a process pause explains why a lease holder overlapped with the next holder.
+   * The pause must have begun before the next holder's first write, and the earlier holder must
+   * have stopped within a second of resuming.
    */
   private boolean wasPaused(Holder holder, Holder next) {
     return pauses.stream()

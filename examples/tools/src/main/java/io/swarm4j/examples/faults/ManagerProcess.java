@@ -59,7 +59,8 @@ final class ManagerProcess implements AutoCloseable {
     void readAnswers(Consumer<String> others) {
       try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
         for (String line = out.readLine(); line != null; line = out.readLine()) {
-          Matcher answer = ANSWER.matcher(line); // Log lines can appear between the answers.
+          // Tells answers from log lines, which can appear between the answers.
+          Matcher answer = ANSWER.matcher(line);
           var asked = answer.matches() ? waiting.get(Long.valueOf(answer.group(1))) : null;
           if (asked != null) {
             asked.complete(answer.group(2));

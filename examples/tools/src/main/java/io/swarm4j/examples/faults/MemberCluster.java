@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs three processes of an application that embeds a cluster, and observes their work through a
- * {@link FencedResource}. The members are numbered 1 to 3. A "part" of their work is the singleton
- * or one shard.
+ * {@link FencedResource}. The members are numbered 1 to 3. A "part" of their work is the
+ * application's singleton or one of its shards.
  *
  * <p>The object owns the processes and the settings for their next start, and must be controlled
- * from one thread. It judges takeovers by the members' actual writes instead of the swarm's state,
- * so it relies on all members sharing this machine's clock.
+ * from one thread. It determines when another member has taken over a part from the members' actual
+ * writes instead of the swarm's state. It therefore relies on all members sharing this machine's
+ * clock.
  */
 public final class MemberCluster implements AutoCloseable {
   public static final int MEMBERS = 3;
@@ -56,8 +57,8 @@ public final class MemberCluster implements AutoCloseable {
   /**
    * Creates a cluster without starting it.
    *
-   * @param period the seconds between two scheduled runs, which must divide 60, or 0 for idle
-   *     workers and no schedule
+   * @param period the seconds between two runs of the scheduled job, which must divide 60; with 0,
+   *     there is no scheduled job, and the singleton and the shards are idle
    */
   public MemberCluster(Path directory, Duration failover, int period) {
     this.directory = directory;
@@ -75,7 +76,8 @@ public final class MemberCluster implements AutoCloseable {
 
   void start(@Nullable Switchboard network) throws IOException, InterruptedException {
     int port = network == null ? freePorts() : 0;
-    // The fourth address is only for longer member lists. Nothing runs there.
+    // Also allocates a fourth address, which is used only to test a longer list of members. Nothing
+    // runs there.
     for (int number = 1; number <= MEMBERS + 1; number++) {
       String address =
           network == null
@@ -132,8 +134,9 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Toggles whether a member is configured with a failover time that is one second longer. The
-   * change takes effect at its next start.
+   * Toggles whether a cluster member's failover time (the time within which work moves off a lost
+   * node) is configured one second longer than normal. The change takes effect at the member's next
+   * start.
    */
   void changeFailover(int number) {
     extraFailover[number - 1] = Duration.ofSeconds(1).minus(extraFailover[number - 1]);
@@ -148,8 +151,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Toggles whether a member's list contains a fourth address. The change takes effect at its next
-   * start.
+   * Toggles whether the list of member addresses that one cluster member is configured with
+   * contains a fourth address. The change takes effect at the member's next start.
    */
   void changeList(int number) {
     longerList[number - 1] ^= true;
@@ -253,7 +256,7 @@ public final class MemberCluster implements AutoCloseable {
     return Integer.parseInt(answer[0].substring("OK m".length()));
   }
 
-  /** Returns the parts that a member currently holds, by name. */
+  /** Returns the singleton and the shards whose leases a member currently holds, by name. */
   Map<String, Holder> heldBy(int number) {
     Map<String, Holder> held = resource.holders();
     held.values().removeIf(holder -> !holder.member().equals(name(number)));
@@ -288,10 +291,10 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until other members hold all parts, and returns the time from the loss of the member
-   * until its last part was taken over.
+   * Waits until the singleton and all shards run on other members than the lost one. Returns the
+   * time from the loss until the last of them was taken over.
    *
-   * @param held the parts that the member held
+   * @param held the singleton and the shards that the lost member ran
    * @param lost when the member was lost
    */
   Duration awaitTakeover(int number, Map<String, Holder> held, Instant lost)

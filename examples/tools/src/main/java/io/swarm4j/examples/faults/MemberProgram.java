@@ -30,8 +30,8 @@ final class MemberProgram {
   private static final int WRITES_PER_PERIOD = 20;
 
   /**
-   * The shortest pause of the process that matters. It is the time that the minimum failover time
-   * leaves a task to stop.
+   * The shortest pause of this process that must be detected. It is the time that a task has to
+   * stop when the cluster's failover time is set to its minimum.
    */
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
 
@@ -88,7 +88,8 @@ final class MemberProgram {
             .version(version)
             .singleton("billing", lease -> work("billing", lease, pause))
             .sharded("consume", SHARDS, shard -> work("shard" + shard.index(), shard, pause))
-            // Changing the environment makes an upgrade replace the tasks.
+            // Puts the version into the environment, so that an upgrade of the application replaces
+            // the tasks.
             .customize("consume", spec -> spec.withEnv("RELEASE", version));
     if (pause > 0) {
       workers.scheduled("report", "*/" + period + " * * * * *", MemberProgram::report);
@@ -107,7 +108,8 @@ final class MemberProgram {
         Thread.sleep(pause);
       }
     } finally {
-      write(part, lease); // Write once more, because a holder may work until its code returns.
+      // Writes once more, because a lease holder is allowed to work until its code returns.
+      write(part, lease);
     }
   }
 

@@ -63,8 +63,8 @@ final class Requests implements AutoCloseable {
   }
 
   /**
-   * Records that a node is being lost. A request that fails is not counted as a failure if it began
-   * before now or begins within the next half second.
+   * Records that a node is about to be lost. Failed requests that began before now, or that begin
+   * within the next half second, are then not counted as failures.
    */
   synchronized void losesNode() {
     lastLoss = System.nanoTime() + LAST_MOMENT.toNanos();

@@ -46,20 +46,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>User hooks may block, so they never run on the control loop. If a request changes an object in
  * a way that the hooks have not reviewed, its transaction is discarded, the hooks review the change
- * on other threads, and the request runs again with their verdicts. A slow hook therefore cannot
+ * on other threads, and the request runs again with their decisions. A slow hook therefore cannot
  * stall the manager, at the price that a request may run several times and be overtaken by later
  * requests.
  *
+ * <p>A decision is valid only while the state that the hooks have read ({@link VerdictBasis}) is
+ * unchanged. The transaction that commits the request checks this, and has the request reviewed
+ * again if that state has changed.
+ *
  * <p>The chain keeps the reviews in progress and recent results of writes forwarded by followers.
  * This class is thread-safe.
- *
- * <p>A verdict counts only for the state that the links have read ({@link VerdictBasis}). The run
- * that commits checks this in its own transaction, and otherwise has the request reviewed again.
  */
 public final class AdmissionChain implements AutoCloseable {
   /**
-   * The maximum number of times that the hooks review one request. A review is repeated when a
-   * concurrent request has changed the reviewed objects.
+   * The maximum number of times that the admission hooks review one request. A review is repeated
+   * when a concurrent request has changed the reviewed objects.
    */
   private static final int MAX_REVIEWS = 200;
 
@@ -78,7 +79,10 @@ public final class AdmissionChain implements AutoCloseable {
   private final ClusterVolumes volumes;
   private final StoredBytes bytes;
 
-  /** One action for each review in progress, which fails that review when the chain is closed. */
+  /**
+   * One action for each admission review in progress. The action fails that review when the
+   * admission chain is closed.
+   */
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
   /**
@@ -93,7 +97,10 @@ public final class AdmissionChain implements AutoCloseable {
    */
   private final Map<Proposal, Verdict> ofFollowers = new ConcurrentHashMap<>();
 
-  /** A proposal as the hooks have left it, and the state on which they have decided. */
+  /**
+   * The outcome of a review by the admission hooks: the proposed change after the hooks have
+   * modified it, and the state that they read to decide.
+   */
   private record Verdict(Proposal admitted, VerdictBasis basis) {}
 
   /** Runs a request in a transaction, and discards the request's writes if it throws. */
@@ -127,8 +134,8 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * Runs a request that a node has made through admission, taking the caller's identity from the
-   * current thread.
+   * Runs a request from a node through admission. The caller's identity is taken from the current
+   * thread.
    */
   public <T, R> CompletionStage<R> submit(Function<Transaction, T> request, Runner<T, R> runner) {
     return submit(RequestContext.capture(time), request, runner);
@@ -244,8 +251,8 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * The admission of a single request, which alternates between running the request and having the
-   * hooks review its changes.
+   * The admission of a single request. It alternates between running the request and having the
+   * admission hooks review the request's changes.
    */
   private final class Passage<T, R> {
     private final RequestContext context;
@@ -254,7 +261,11 @@ public final class AdmissionChain implements AutoCloseable {
     private final Map<Proposal, Verdict> verdicts;
     private final Set<Proposal> reviewed = ConcurrentHashMap.newKeySet();
 
-    /** Built-in links answer within the transaction that commits, so their reads are current. */
+    /**
+     * Whether to check before the commit that the state which the admission hooks read is
+     * unchanged. Built-in hooks need no check, because they run within the transaction that
+     * commits.
+     */
     private volatile boolean validates = !links.areBuiltIn();
 
     private volatile boolean hasTurn;
@@ -275,7 +286,10 @@ public final class AdmissionChain implements AutoCloseable {
       this.verdicts = verdicts;
     }
 
-    /** Runs a request that commits nothing, and therefore needs no validation. */
+    /**
+     * Runs a dry run of the request. A dry run commits nothing, so it does not check that the state
+     * which the admission hooks read is still current.
+     */
     CompletionStage<R> plan() {
       validates = false;
       return run(0);
@@ -295,8 +309,9 @@ public final class AdmissionChain implements AutoCloseable {
       if (outdated && !hasTurn) {
         return runInTurn(reviews);
       }
-      // A request that passed beside the turns could invalidate every review of the one in its
-      // turn.
+      // If the hooks read the state and other requests are queued for review, queue this request
+      // too. A request that bypassed the queue could invalidate every review of the request at the
+      // head of the queue.
       return decide(pending, reviews)
           .thenCompose(
               decided ->
@@ -323,7 +338,9 @@ public final class AdmissionChain implements AutoCloseable {
             checked.computeIfAbsent(
                 verdict.basis(),
                 basis -> {
-                  ReadSet.addTo(tx, basis.reads()); // A follower's write rests on them too.
+                  // Adds the hooks' reads to the transaction, because a write that a follower
+                  // forwards depends on them too.
+                  ReadSet.addTo(tx, basis.reads());
                   return basis.holdsIn(state, specsOnly);
                 });
         if (!holds) {
@@ -334,8 +351,8 @@ public final class AdmissionChain implements AutoCloseable {
     }
 
     /**
-     * Runs the request in a transaction. If all hooks are built in, they are called synchronously
-     * within this transaction, so that requests keep their order.
+     * Runs the request in a transaction. If all admission hooks are built in rather than user code,
+     * they are called synchronously within this transaction, so that requests keep their order.
      */
     private T in(Transaction tx, boolean specsOnly) {
       StoreTransaction whole = AdmissionRun.whole(tx);

@@ -39,8 +39,8 @@ final class AdmissionHooks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdmissionHooks.class);
 
   /**
-   * The maximum number of passes through all hooks. If the hooks still change the spec after that,
-   * the request is rejected.
+   * The maximum number of passes through all admission hooks. If the hooks still change the spec
+   * after that, the request is rejected.
    */
   private static final int MAX_PASSES = 4;
 
@@ -72,8 +72,8 @@ final class AdmissionHooks implements AutoCloseable {
   }
 
   /**
-   * Returns whether all hooks are built in rather than user code. In that case {@link #review}
-   * completes synchronously and may be called on any thread.
+   * Returns whether all admission hooks are built in rather than user code. In that case {@link
+   * #review} completes synchronously and may be called on any thread.
    */
   boolean areBuiltIn() {
     return links.stream().allMatch(RestrictedProfile.class::isInstance);

@@ -48,8 +48,8 @@ public final class AdmissionRun {
   private final Set<Proposal> open = new LinkedHashSet<>();
 
   /**
-   * The verdicts that the request obtained from {@link #admitted} and has therefore already applied
-   * to its writes.
+   * The changes, as approved by the admission hooks, that the request obtained from {@link
+   * #admitted} and has therefore already applied to its writes.
    */
   private final Set<Proposal> taken = new HashSet<>();
 
@@ -122,7 +122,8 @@ public final class AdmissionRun {
     Proposal verdict = review.verdicts.apply(asked);
     if (verdict == null) {
       review.open.add(asked);
-      // The result is irrelevant, because this run is discarded and repeated after the review.
+      // The result is irrelevant, because this execution of the request is discarded and repeated
+      // after the admission hooks have reviewed the spec.
       return true;
     }
     return stored.equals(verdict);

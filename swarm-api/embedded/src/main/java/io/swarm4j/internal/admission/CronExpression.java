@@ -190,7 +190,10 @@ public final class CronExpression {
     return alternatives.stream().allMatch(times -> Long.bitCount(times.hours) == 24);
   }
 
-  /** Returns whether the expression uses syntax that managers of version 0.2.0 cannot parse. */
+  /**
+   * Returns whether the expression uses syntax that managers of Swarm4J 0.2.0 cannot parse, and so
+   * needs feature level 3.
+   */
   boolean needsLevel3() {
     return needsLevel3;
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the context that rules receive in addition to the value
  */
 final class FieldRules<C> {
-  /** The spec types that the rules are applied to. */
+  /** The spec types whose fields are checked against the allow-list rules. */
   static final List<Class<?>> SPECS =
       List.of(
           ServiceSpec.class, NetworkSpec.class, SecretSpec.class, ConfigSpec.class, ExecSpec.class);
@@ -86,7 +86,10 @@ final class FieldRules<C> {
     return this;
   }
 
-  /** Returns the names of all components that have a rule, in the format of {@link #key}. */
+  /**
+   * Returns the names of all record components of the spec types that have a rule, in the format of
+   * {@link #key}.
+   */
   Set<String> decided() {
     return rules.keySet();
   }

@@ -91,8 +91,8 @@ record PolicyRules(ScopePolicy policy) {
   }
 
   /**
-   * Surrounds a constraint with spaces to mark it as added by the policy. Clients send specs back
-   * verbatim, so the mark survives an update.
+   * Surrounds a placement constraint with spaces, which marks it as added by the scope's policy
+   * rather than by the user. Clients send specs back verbatim, so the spaces survive an update.
    */
   private static Constraint marked(Constraint constraint) {
     return Constraint.parse(" " + constraint + " ");

@@ -73,8 +73,9 @@ record Proposal(
   }
 
   /**
-   * Returns the proposals for a change: one proposal if the object's spec changes, and one for each
-   * job run that the change starts.
+   * Returns the proposals (the items that admission hooks review) for a change of a stored object.
+   * There is one proposal if the object's spec changes, and one for each job run that the change
+   * starts.
    */
   static List<Proposal> of(String caller, Change change) {
     List<Proposal> all = new ArrayList<>(1);
@@ -84,7 +85,8 @@ record Proposal(
     Specified latest = after == null ? before : after;
     Object old = before == null ? null : before.spec;
     Object wanted = after == null ? null : after.spec;
-    // A joining node is admitted by its join token, not by the hooks.
+    // Excludes a joining node from review, because its join token admits it rather than the
+    // admission hooks.
     boolean joins = before == null && change.after() instanceof Node;
     if (latest != null && !joins && !Objects.equals(old, wanted)) {
       all.add(new Proposal(caller, scope, latest.kind, latest.name, old, wanted));

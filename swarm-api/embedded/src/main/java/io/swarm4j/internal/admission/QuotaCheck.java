@@ -55,7 +55,7 @@ public final class QuotaCheck {
    */
   void check(Check check, ServiceSpec spec, @Nullable ServiceSpec present) {
     if (!state.confinedTo().isEmpty()) {
-      return; // Label-based quotas do not apply to a named scope, which has its own quota.
+      return; // Skips the label-based quotas for a tenant's scope, which has its own quota.
     }
     for (Quota quota : state.cluster().spec().quotas()) {
       if (quota.covers(spec)) {

@@ -127,10 +127,11 @@ final class QuotaUsage {
           running.stream()
               .map(each -> ofTask(each, resource))
               .sorted(Comparator.reverseOrder())
-              .limit(tasks) // Any surplus tasks are about to stop.
+              .limit(tasks) // Ignores surplus tasks, because they are about to stop.
               .reduce(0L, QuotaAmounts::sum);
       long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
-      // All tasks except the canaries run the stable spec, and an abort returns to that spec.
+      // Also counts the usage of the spec from before the pending update. All tasks except the
+      // canaries run that spec, and an abort returns to it.
       if (stable != null) {
         long slots = Math.max(slots(state, spec), slots(state, stable));
         long canaries = product(Math.max(0, canaries(state, service) - 1), ofTask(spec, resource));

@@ -65,7 +65,8 @@ public final class Readmission {
         || (made instanceof Node after
             && present instanceof Node before
             && after.role() == before.role()
-            // A role change must run again, because it depends on the quorum.
+            // A request that changes a node's role is never accepted here and must run again,
+            // because it depends on the quorum.
             && after.spec().role() == before.spec().role());
   }
 

@@ -44,8 +44,8 @@ final class ReleaseCheck {
               .findFirst()
               .orElse(null);
       if (job == null) {
-        // The docker CLI creates the services of a stack in any order, so the job may be created
-        // later. The release then waits for the job.
+        // Tolerates a missing job that may still be created, because the docker CLI creates the
+        // services of a stack in any order. The service's update then waits for the job.
         boolean mayCome = alone && (ReleaseLabels.isOfStack(spec) || known.contains(name));
         check.that(
             mayCome,

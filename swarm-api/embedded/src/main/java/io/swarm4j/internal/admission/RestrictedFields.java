@@ -84,7 +84,8 @@ final class RestrictedFields {
       Pattern.compile("(swarm4j|io\\.swarm4j|com\\.docker\\.swarm)(\\..*)?", Pattern.DOTALL);
 
   /**
-   * Matches the reserved labels that are allowed because they affect only the service's own tasks.
+   * Matches the reserved {@code swarm4j.*} labels that the restricted profile lets a service set,
+   * because they affect only the service's own tasks.
    */
   private static final Pattern OWN_SETTING =
       Pattern.compile(

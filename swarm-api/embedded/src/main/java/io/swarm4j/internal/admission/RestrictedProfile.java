@@ -54,9 +54,9 @@ public record RestrictedProfile(
   }
 
   /**
-   * Reviews the start of a job run. A job that was stored before the profile was enabled cannot run
-   * until its spec conforms. Declared workers are exempt, because they are the application's own
-   * code.
+   * Reviews the start of a job run against the restricted profile. A job that was stored before the
+   * profile was enabled cannot run until its spec conforms. Jobs that the application declares in
+   * code are exempt, because they are the application's own code.
    */
   private void run(Request request) {
     Service job = request.state().in(request.scope()).serviceNamed(request.name());

@@ -8,15 +8,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Lets requests whose reviews invalidate each other take turns, in the order of their arrival.
+ * Serializes the requests whose admission reviews invalidate each other, in the order of their
+ * arrival.
  *
- * <p>Without turns, only one of {@code n} such requests would pass in each round of reviews, and a
- * request could lose every round. Thread-safe.
+ * <p>Otherwise only one of {@code n} such requests would pass in each round of reviews, and a
+ * request could lose every round. This class is thread-safe.
  */
 final class ReviewTurns {
   private final Executor executor;
 
-  /** The first element belongs to the request whose turn it is. */
+  /**
+   * One future for each queued request, in order of arrival. The first belongs to the request that
+   * is currently allowed to run.
+   */
   private final ArrayDeque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
 
   /** Starts the next turn on {@code executor}, so that a long queue does not fill the stack. */
@@ -28,7 +32,9 @@ final class ReviewTurns {
     return !queue.isEmpty();
   }
 
-  /** Runs {@code work} after the work of all earlier callers has completed. */
+  /**
+   * Runs {@code work} after the work that all earlier callers passed to this method has completed.
+   */
   <R> CompletionStage<R> inTurn(Supplier<CompletionStage<R>> work) {
     CompletableFuture<Boolean> turn = new CompletableFuture<>();
     synchronized (this) {
@@ -51,7 +57,7 @@ final class ReviewTurns {
     }
   }
 
-  /** Fails the requests that wait for their turn. */
+  /** Fails all requests that are still queued for their admission review. */
   void failAll(RuntimeException reason) {
     List<CompletableFuture<Boolean>> waiting;
     synchronized (this) {

@@ -31,8 +31,9 @@ final class StateCapacity {
   private static final int SMALL = 64;
 
   /**
-   * The multiple of the capacity up to which requests of small scopes are still accepted. Requests
-   * that scale a service down have an even higher limit.
+   * The multiple of the manager's capacity for stored state up to which requests are still accepted
+   * from scopes (tenants) that store little. Requests that scale a service down have an even higher
+   * limit.
    */
   private static final double MAX_FOR_SMALL = 1.25;
 
@@ -45,12 +46,15 @@ final class StateCapacity {
   private static final int RECOUNT_AFTER = 16;
 
   /**
-   * While the capacity is exhausted, the pause between two measurements of the state is this
-   * multiple of the time that the last measurement took.
+   * While the manager's capacity for stored state is exhausted, the pause between two measurements
+   * of the state's size is this multiple of the time that the last measurement took.
    */
   private static final int RECOUNT_PAUSE = 20;
 
-  /** A measurement of the state that takes less than this time may be repeated without a pause. */
+  /**
+   * If measuring the size of the state takes less than this time, the measurement may be repeated
+   * without a pause.
+   */
   private static final long SHORT_COUNT_NANOS = 2_000_000;
 
   private static final int RECORD_BYTES = 512;

@@ -111,8 +111,9 @@ final class StoredBytes {
   }
 
   /**
-   * Returns whether a change is exempt from the storage limits. A scope that has exhausted its
-   * budget must still be able to remove services, cancel job runs, and promote or abort releases.
+   * Returns whether a change is exempt from the storage limits. A scope (tenant) that has exhausted
+   * its storage budget must still be able to remove services, cancel job runs, and promote or abort
+   * service updates that are on hold.
    */
   private static boolean isAlwaysAllowed(Change change) {
     if (change.before() instanceof StoredRecord was && change.after() instanceof StoredRecord now) {

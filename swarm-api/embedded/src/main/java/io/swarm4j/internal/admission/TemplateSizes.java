@@ -212,8 +212,8 @@ final class TemplateSizes {
   }
 
   /**
-   * Adds the cost of one step to the work done, and returns whether the analysis is still within
-   * its limit.
+   * Adds the cost of one step to the total cost of analyzing a template, and returns whether the
+   * total is still within its limit.
    */
   private boolean spend(long characters) {
     work += WORK_OF_STEP + characters;

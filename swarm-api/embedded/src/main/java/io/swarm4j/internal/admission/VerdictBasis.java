@@ -23,7 +23,8 @@ record VerdictBasis(View before, List<ReadKey> reads) {
   static final VerdictBasis NONE = new VerdictBasis(View.EMPTY, List.of());
 
   /**
-   * Returns whether the hooks would read the same in {@code now}.
+   * Returns whether everything that the admission hooks read during their review is unchanged in
+   * the state {@code now}, so that their decision is still valid.
    *
    * @param specsOnly whether to compare only what users specify, and to ignore the progress of
    *     tasks, nodes and roll-outs

@@ -10,8 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects changes to the service of a declared worker (see {@link io.swarm4j.Workers}) that would
- * break guarantees on which the worker's code relies.
+ * Rejects changes to the service of a declared worker (a singleton, shard or job that the
+ * application declares through {@link io.swarm4j.Workers}) that would break guarantees on which the
+ * application's code relies.
  */
 public final class WorkerCheck {
   private static final List<String> LABELS =

@@ -86,8 +86,8 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
   }
 
   /**
-   * Returns whether a spec equals the spec of the aborted or rolled-back release, ignoring the
-   * number of replicas.
+   * Returns whether {@code next} repeats the spec of an update that was aborted or rolled back,
+   * ignoring the number of replicas.
    */
   private static boolean isAgain(ServiceSpec abandoned, ServiceSpec next, ServiceSpec asked) {
     ServiceSpec counted = next.withTask(next.task().withForceUpdate(asked.task().forceUpdate()));

@@ -48,7 +48,10 @@ import org.slf4j.LoggerFactory;
  * <p>A new leader restores the order from the revisions of the tickets. On the leader's loop only.
  */
 public final class CallQueue implements Reconciler {
-  /** The number of tickets from which further callers of a job wait in their own process. */
+  /**
+   * The maximum number of calls in one job's stored queue. Further callers wait in their own
+   * process until the queue has room.
+   */
   static final int MAX_WAITING = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
@@ -98,7 +101,10 @@ public final class CallQueue implements Reconciler {
     }
   }
 
-  /** Returns whether every manager that may lead the swarm serves tickets. */
+  /**
+   * Returns whether the swarm's feature level guarantees that every manager that may become the
+   * leader supports queued job calls.
+   */
   static boolean isAvailable(State state) {
     return state.cluster().featureLevel() >= LEVEL;
   }
@@ -117,8 +123,9 @@ public final class CallQueue implements Reconciler {
   }
 
   /**
-   * Returns the change to its job that a new ticket will cause, or null if {@code change} does not
-   * create a ticket. Admission hooks and budgets judge the ticket as that run.
+   * Returns the change to a job that a newly queued call will cause when its run starts, or null if
+   * {@code change} does not queue a call. Admission hooks and storage budgets evaluate the queued
+   * call as if it were that run.
    */
   public static @Nullable Change asRun(Transaction tx, Change change) {
     ServiceId id = change.before() == null ? jobOf(change.latest()) : null;

@@ -54,8 +54,8 @@ public record ClusterApi(Host host) {
   }
 
   /**
-   * Raises the swarm's feature level to the level of this release, provided that all nodes support
-   * that level.
+   * Raises the swarm's feature level, which determines the kinds of data that nodes may store and
+   * send, to the level of this Swarm4J version. All nodes must support that level.
    */
   public CompletionStage<Cluster> finishUpgrade() {
     return host.submit(

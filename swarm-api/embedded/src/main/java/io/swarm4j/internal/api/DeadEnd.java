@@ -133,9 +133,10 @@ final class DeadEnd {
   }
 
   /**
-   * Returns the highest number of task failures in any one slot of the service. Returns 0 for jobs,
-   * for services that were updated, and for containers outside a Compose project, which may be
-   * waiting for an external system.
+   * Returns the highest number of task failures in any one slot of the service. Returns 0 for jobs
+   * and for services that were updated. Also returns 0 for containers that do not come from a
+   * {@code docker compose} project, because they may be failing only until an external system is
+   * up.
    */
   private int crashes(View view, Service service) {
     if (service.updateStatus() != null

@@ -45,13 +45,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts one run of a job, and waits for its result.
  *
- * <p>The call's request starts the run, or adds a ticket to the job's {@link CallQueue}. In both
- * cases it stores a {@linkplain RequestReceipts receipt}, so a request whose answer was lost can be
- * repeated. The run carries the id of the call. The call reads every commit, because a busy job
- * soon forgets its runs. If a snapshot has hidden the run, the call fails and does not start
- * another.
+ * <p>The call's request starts the run, or adds the call to the job's {@link CallQueue}. In both
+ * cases it stores a {@linkplain RequestReceipts record that the request was applied}, so a request
+ * whose answer was lost can be repeated safely.
  *
- * <p>The state of a call belongs to the loop of the watches. Its requests run on a manager's loop.
+ * <p>The run carries the id of the call. The call looks for its run in every commit, because a busy
+ * job keeps its runs only briefly. If this manager skipped the run by catching up from a snapshot,
+ * the call fails and does not start another run.
+ *
+ * <p>The state of a call is confined to the event loop that runs the swarm's watches. Its requests
+ * run on a manager's loop.
  */
 final class JobCall {
   private static final int MAX_PARAMETER_BYTES = 4 * 1024;
@@ -184,8 +187,8 @@ final class JobCall {
                 commit -> check(commit.after()),
                 gap -> checkAfterGap());
       }
-      // The queue judges a ticket again when its turn comes, so the request's reads need no
-      // validation. The context is renewed because the call has a timeout of its own.
+      // The request's reads are not recorded for validation, because a queued call is checked again
+      // before its run starts. The context is renewed because the call has a timeout of its own.
       host.admit(context.renewed(), tx -> ReadSet.unrecorded(tx, () -> submit(tx, current)))
           .whenComplete(
               (hindrance, failure) -> loop.execute(() -> answered(current, hindrance, failure)));
@@ -226,7 +229,13 @@ final class JobCall {
             || state.record(CallQueue.ticketId(present, current.id)) != null);
   }
 
-  /** A follower always takes a ticket, because the runs of a busy job make its replica stale. */
+  /**
+   * Starts a run of the job, or adds this call to the job's queue if the run must wait. A follower
+   * always uses the queue if the swarm supports it, because the runs of a busy job make the
+   * follower's copy of the state stale.
+   *
+   * @return the reason why the call cannot be accepted yet, or an empty string if it was accepted
+   */
   private String startOrEnqueue(Transaction tx, Service present, String id) {
     Map<String, String> marked = new TreeMap<>(parameters);
     marked.put(JobVariables.CALL, id);
@@ -245,7 +254,10 @@ final class JobCall {
     return "";
   }
 
-  /** The leader may not have received this node's declarations yet. */
+  /**
+   * Returns whether the application in this process declares the job in code. The leader may not
+   * have received this node's declarations yet.
+   */
   private boolean isDeclaredHere() {
     return host.options().addedRuntimes().stream()
         .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
@@ -270,7 +282,8 @@ final class JobCall {
       current.step = Step.ACCEPTED;
     } else {
       obstacle = hindrance;
-      // The answer comes from a confirmed state without the receipt, so no write has committed.
+      // Resets the retry guard, because no earlier attempt has been committed. The answer comes
+      // from a confirmed state that has no record of this request.
       current.guard = new RetryGuard(host.options().time());
       current.missedCommits = false;
       if (hindrance.equals(QUEUE_IS_FULL)) {
@@ -393,7 +406,10 @@ final class JobCall {
     return CompletableFuture.completedFuture(false);
   }
 
-  /** A run that has started continues after its caller has left, until the call's time is up. */
+  /**
+   * Removes this call from the job's queue if its run has not started yet. A run that has started
+   * continues without its caller until the call's deadline.
+   */
   private void leaveQueue() {
     if (!result.isDone() && iteration == 0) {
       withdraw(false);

@@ -38,7 +38,7 @@ final class Lookup {
       meant = state.serviceNamed(key);
     }
     if (meant != null) {
-      return meant; // An exact match avoids scanning all services.
+      return meant; // Returns an exact match at once, to avoid scanning all services.
     }
     return find(
         "service",
@@ -71,7 +71,7 @@ final class Lookup {
     try {
       name = serviceOfAnyStack(state, key.substring(0, dot)).name() + key.substring(dot);
     } catch (NotFoundException noService) {
-      return null; // The caller reports the error with the full key.
+      return null; // Returns null so that the caller reports the error with the full key.
     }
     Task task = taskNamed(state, name);
     if (task == null) {

@@ -131,7 +131,8 @@ public record NetworksApi(Host host) implements Networks {
     for (Service service : state.services()) {
       if (uses(state, service, network)) {
         if (!service.isRemoved()) {
-          return false; // A live service uses the network, so waiting would not help.
+          // Does not wait, because a service that has not been removed uses the network.
+          return false;
         }
         waits |= !state.tasksOf(service.id()).isEmpty();
       }
@@ -147,8 +148,9 @@ public record NetworksApi(Host host) implements Networks {
   }
 
   /**
-   * Returns whether a task of a service in a named scope is attached to the network. Such tasks are
-   * also attached to networks that their spec does not list.
+   * Returns whether the service belongs to a tenant's scope and has a task that is attached to the
+   * network. The tasks are checked because a tenant's tasks are also attached to networks that
+   * their spec does not list.
    */
   private static boolean isOnUnnamed(State state, Service service, Network network) {
     return !service.scope().isEmpty()
@@ -159,7 +161,7 @@ public record NetworksApi(Host host) implements Networks {
   }
 
   private static void requireUnused(State state, Network network) {
-    // All scopes share the ingress network.
+    // Looks for users of the ingress network in all scopes, because the scopes share that network.
     State seen = network.spec().ingress() ? Confinement.whole(state) : state;
     List<Service> services = new ArrayList<>(seen.services());
     // Report live services first, because removed services release the network without user action.

@@ -109,9 +109,11 @@ public final class OptimisticUpdates {
   }
 
   /**
-   * Calls the user's function and returns the request that stores its result. If the function
-   * throws, the request rethrows the exception, so the exception reaches the caller only if the
-   * function saw the current spec.
+   * Applies the user's update function to the spec {@code seen}, and returns a request that stores
+   * the changed spec.
+   *
+   * <p>If the function throws an exception, the returned request rethrows it. The exception
+   * therefore reaches the caller only if {@code seen} is still the current spec.
    */
   private static <S, T> CompletionStage<Function<Transaction, T>> request(
       Update<S, T> update, @Nullable S seen, UpdateCall call) {

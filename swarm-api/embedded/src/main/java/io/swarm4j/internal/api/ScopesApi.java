@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link Scopes} as transactions on the leader.
  *
- * @param host the root host, which sees all scopes
- * @param facade creates the {@link Swarm} API for a host that is confined to one scope
+ * @param host the root API backend, which sees all scopes
+ * @param facade creates the {@link Swarm} API for a backend that is confined to one scope
  */
 public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scopes {
 

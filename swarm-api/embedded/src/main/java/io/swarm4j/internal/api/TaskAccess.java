@@ -69,8 +69,8 @@ public final class TaskAccess implements AutoCloseable {
   }
 
   /**
-   * Creates an access that is limited to the tasks visible in {@code state} and shares the threads
-   * of {@code whole}.
+   * Creates an instance that can access only the tasks that are visible in {@code state}. It shares
+   * the threads of {@code whole}.
    */
   public TaskAccess(TaskAccess whole, StateAccess state) {
     this.waiting = whole.waiting;

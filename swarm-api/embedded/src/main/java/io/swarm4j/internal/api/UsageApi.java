@@ -77,8 +77,9 @@ public record UsageApi(Host host) {
   }
 
   /**
-   * Throws an {@link UnavailableException} if the leader runs a release before 0.3.0. Such a leader
-   * would react to the unknown request by aborting all streams of this manager.
+   * Throws an {@link UnavailableException} if the leader runs a Swarm4J version before 0.3.0. Such
+   * a leader does not know the request, and would react to it by aborting all streams of this
+   * manager.
    */
   static void requireLeaderKnows(View view, String what) {
     View whole = Confinement.whole(view);

@@ -159,7 +159,8 @@ public final class Watches {
   }
 
   /**
-   * Rethrows a listener's failed assertion on the loop, if a test runs the loop on virtual time.
+   * Rethrows a listener's {@link AssertionError} on the event loop, so that the test that drives
+   * the loop fails. Does nothing unless the swarm runs on virtual time.
    */
   public void passToTest(Throwable failure) {
     if (waiting.time() instanceof VirtualTime && failure instanceof AssertionError assertion) {
@@ -171,13 +172,14 @@ public final class Watches {
   }
 
   /**
-   * Starts a read barrier for a new watch, and waits for it briefly if a leader is known.
+   * Starts a read barrier for a new watch, and waits for the barrier briefly if a leader is known.
    *
-   * <p>A caller that waits gets a watch which reports each of the caller's later writes separately.
-   * Applications also start watches before their member has a quorum, so this method never fails
-   * and never waits long.
+   * <p>If the caller waits for the barrier, the watch reports each of the caller's later writes
+   * separately. This method never fails and never waits long, because applications also start
+   * watches before their cluster has a quorum.
    *
-   * @return completes once this manager has every change that was confirmed before the call
+   * @return a future that completes once this manager has every change that was confirmed before
+   *     the call
    */
   public CompletableFuture<?> catchUp() {
     CompletableFuture<?> barrier = state.caughtUp().toCompletableFuture();

@@ -164,7 +164,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
   }
 
-  /** Returns the host on which the public API of this swarm is built. */
+  /** Returns the backend on which the public API of this swarm is built. */
   public Host host() {
     return host;
   }
@@ -204,7 +204,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (options.network() && options.block() != null) {
       addresses = AddressPlan.of(options.block());
     } else if (home != null) {
-      // Once a request has run, LoopbackHome has chosen the swarm's addresses.
+      // Runs a request first, because LoopbackHome has chosen the swarm's addresses only after a
+      // request has run.
       host.join(submit(NetworkLookup::ingress));
       addresses = home.plan();
     } else if (onLoopback) {
@@ -225,9 +226,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
-    // If workers are declared in code, start the agents only after all nodes are registered. The
-    // leader then waits for all nodes to report before it places the workers. Otherwise the first
-    // node would get them all.
+    // If the application declares singletons, shards or jobs in code, start the agents only after
+    // all nodes are registered. The leader then waits for all nodes to report before it places that
+    // work. Otherwise the first node would get all of it.
     boolean declares = options.addedRuntimes().stream().anyMatch(Workers.class::isInstance);
     List<Agent> held = new ArrayList<>();
     for (NodeOptions node : options.nodes()) {

@@ -48,8 +48,9 @@ final class HaltedNode implements AutoCloseable {
   }
 
   /**
-   * Closes the sockets that no longer need to stay open in the given state, and returns whether all
-   * sockets are closed.
+   * Closes the halted node's sockets that are no longer needed, and returns whether all are closed.
+   * Published ports are closed once the node is marked as down, and a task's sockets once the task
+   * has terminated or lost its addresses.
    */
   synchronized boolean release(View view) {
     Node known = view.node(node);

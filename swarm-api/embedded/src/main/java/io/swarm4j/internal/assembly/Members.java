@@ -130,14 +130,17 @@ final class Members {
   }
 
   /**
-   * Returns the state that the data planes follow. Its source does not change when the leader
-   * changes.
+   * Returns the swarm state from which the data planes are configured. The state comes from the
+   * same source whichever manager is the leader.
    */
   View followedView() {
     return merged != null ? known() : first().view();
   }
 
-  /** Returns the feed of changes to the state that {@link #followedView} returns. */
+  /**
+   * Returns the feed of changes to the swarm state from which the data planes are configured (see
+   * {@link #followedView}).
+   */
   ChangeFeed followedFeed() {
     ChangeFeed ofAll = merged;
     return ofAll != null ? ofAll : first().feed();

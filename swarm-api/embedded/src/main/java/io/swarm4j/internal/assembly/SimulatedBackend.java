@@ -43,7 +43,10 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   private final Loop watchLoop;
   private final FailoverWatches watches = new FailoverWatches();
 
-  /** Returns a host for a running simulated cluster. Closing the host closes the cluster. */
+  /**
+   * Returns the backend of the public API for a running simulated cluster. Closing the backend
+   * closes the cluster.
+   */
   public static Host host(SimulatedCluster cluster, List<io.swarm4j.Admission> admission) {
     SimulatedBackend backend = new SimulatedBackend(cluster);
     SwarmOptions options =

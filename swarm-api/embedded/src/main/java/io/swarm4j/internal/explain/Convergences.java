@@ -51,8 +51,8 @@ public record Convergences(
   }
 
   /**
-   * The status of a service with its explanation. The {@code outcome} is null while the service is
-   * still changing.
+   * The status of a service with its explanation. The {@code outcome}, which a wait for the service
+   * returns, is null while the service is still changing.
    */
   private record Verdict(
       Standing standing, String why, Instant since, @Nullable Convergence outcome) {}
@@ -110,12 +110,13 @@ public record Convergences(
   }
 
   /**
-   * Returns the verdict for a service that is blocked by a failed dependency or a paused node, or
+   * Returns the status of a service that is blocked by a failed dependency or a paused node, or
    * null if the service is not blocked.
    */
   private @Nullable Verdict blocked(Service service) {
     if (ServiceWrites.isPaused(service)) {
-      return null; // A paused update is reported with its own cause.
+      // Returns no verdict here, because a paused update is reported with its own cause.
+      return null;
     }
     String failed = Blockers.failedDependency(view, service);
     if (!failed.isEmpty()) {
@@ -264,8 +265,8 @@ public record Convergences(
   }
 
   /**
-   * Returns the first pre-release job that the service's held release is still waiting for or that
-   * has failed, or null if there is none.
+   * Returns the first job that must complete before the service's pending update may proceed and
+   * that is unfinished or has failed. Returns null if there is none.
    */
   private @Nullable Service awaitedJob(Service service) {
     Hold hold = service.hold();

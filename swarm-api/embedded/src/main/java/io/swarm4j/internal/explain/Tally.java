@@ -55,7 +55,7 @@ public record Tally(
     Instant steadyAt = Instant.MIN;
     for (Task task : view.tasksOf(service.id())) {
       if (service.isCanary(task)) {
-        continue; // Canaries run in addition to the desired tasks.
+        continue; // Skips canary tasks, because they run in addition to the desired tasks.
       }
       if (!task.isDesiredAlive()) {
         ended |= endedByItself(task);
@@ -85,8 +85,9 @@ public record Tally(
   }
 
   /**
-   * Returns this tally with the counts of the slots whose last task completed or failed. It also
-   * postpones {@code steadyAt} for slots that were restarted after a crash.
+   * Returns a copy of these task counts that also counts the slots whose last task completed or
+   * failed. If a slot was restarted after a crash, the copy also has a later {@code steadyAt}, the
+   * time from which the service counts as stable.
    */
   private Tally withEnded(View view, Service service, Duration steady) {
     int done = 0;
@@ -131,7 +132,7 @@ public record Tally(
     Duration life = Duration.between(failed.meta().createdAt(), failed.meta().updatedAt());
     boolean again = hasCrashed(view, service, slot, newest - 2);
     if (again) {
-      // A restarted task spent the restart delay waiting, not running.
+      // Subtracts the restart delay, which a restarted task spent waiting rather than running.
       life = life.minus(service.spec().task().effectiveRestart().delay());
     }
     Duration watched = service.spec().effectiveUpdate().monitor();

@@ -83,8 +83,8 @@ final class Coverage {
   }
 
   /**
-   * Checks whether rules can affect a connection of the application, which reaches only the
-   * services that publish a port.
+   * Checks whether the fault rules can affect a connection from a client outside of the swarm, such
+   * as the test. Such a client reaches only the services that publish a port.
    */
   boolean reachesApplication(List<Rule> rules) {
     View view = views.get();
@@ -119,9 +119,9 @@ final class Coverage {
           }
           for (Service service : view.services()) {
             if (isBalancedAt(service, destination)) {
-              // Traffic through the load balancer does pass through relays, but they see this
-              // caller as
-              // a node. It escapes only those rules that treat the task differently from a node.
+              // Traffic through the load balancer does pass through the fault injection relays, but
+              // they see the calling task as a node. So add only those backends for which the fault
+              // rules treat the task differently from a node.
               peersOf(service.qualifiedName())
                   .filter(
                       backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))

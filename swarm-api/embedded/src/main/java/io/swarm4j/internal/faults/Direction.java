@@ -41,8 +41,8 @@ final class Direction {
   private record Chunk(ByteBuffer data, Instant sent) {}
 
   /**
-   * A bandwidth reservation that allows the first chunk to be delivered up to the offset {@code
-   * end} from the time {@code at} on.
+   * A reservation of bandwidth for the first buffered chunk of data. From the time {@code at} on,
+   * the chunk may be delivered up to the byte offset {@code end}.
    *
    * @param lines the bandwidth rules under which the reservation was made
    */

@@ -101,7 +101,10 @@ final class LocalTasks {
     disks.put(id, eraseAtEnd);
   }
 
-  /** Returns the switch that erases a task's files at its end, or null if its runtime has none. */
+  /**
+   * Returns the callback that sets whether a task's files are erased when the task ends, or null if
+   * the task's runtime cannot erase them.
+   */
   @Nullable Consumer<Boolean> disk(LocalTask task) {
     return disks.get(task.id());
   }

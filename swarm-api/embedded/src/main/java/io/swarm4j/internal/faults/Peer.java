@@ -18,8 +18,9 @@ record Peer(String node, String service, String slot) {
   }
 
   /**
-   * Returns a client outside of the swarm, such as the test. It enters through a node, so faults of
-   * that node apply to it as well.
+   * Returns the peer that represents a client outside of the swarm, such as the test itself. The
+   * client's connections enter through the given node, so faults injected into that node affect the
+   * client as well.
    */
   static Peer ofApplication(String node) {
     return new Peer(node, "", Faults.APPLICATION);

@@ -33,9 +33,10 @@ record Route(
      */
     PUBLISHED,
     /**
-     * The route leads to the virtual IP address of a service. The second relay, behind the load
-     * balancer, applies latency and bandwidth limits. The first relay identifies the caller and
-     * keeps the load balancer's connection resets from crossing a partition.
+     * The route leads to the virtual IP address of a service, and passes through one relay before
+     * the load balancer and one behind it. The first relay identifies the caller and keeps the load
+     * balancer's connection resets from crossing a partition. The second applies latency and
+     * bandwidth limits.
      */
     VIRTUAL
   }

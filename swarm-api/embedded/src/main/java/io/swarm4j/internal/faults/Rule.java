@@ -52,7 +52,8 @@ final class Rule {
   }
 
   /**
-   * Like {@link #matches}, but for traffic that really flows, so that the rule counts as applied.
+   * Returns whether this rule {@linkplain #matches matches} the traffic, and if so records that the
+   * rule has been applied. Use it for traffic that really flows.
    */
   boolean applies(Peer from, Peer to) {
     boolean matches = matches(from, to);

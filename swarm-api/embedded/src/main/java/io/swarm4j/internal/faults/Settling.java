@@ -42,8 +42,8 @@ record Settling(Rules rules, LocalTasks tasks, NodePower power, List<String> man
   }
 
   /**
-   * Waits until the managers know that the task has exited or is stopping, or until its node can no
-   * longer report to them.
+   * Waits until the managers know that the task has exited or is stopping, or until the task's node
+   * can no longer report to the managers.
    */
   void awaitEnd(TaskId id, String node) {
     await(
