@@ -103,8 +103,9 @@ final class TaskFiles {
    */
   TaskStatus redacted(TaskStatus reported) {
     if (!run.isAssigned() || !Disclosure.hasRuntimeText(reported)) {
-      // Without an assignment the values are unknown, so the status is redacted when it is
-      // displayed.
+      // Returns the status unchanged if it has no text from the runtime, or the task has no
+      // assignment. Without an assignment the sensitive values are unknown, so the status is
+      // redacted later, when it is displayed.
       return reported;
     }
     Assignment latest = run.assignment();

@@ -185,8 +185,8 @@ final class TaskRun {
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();
     if (isFenced() && isOver() && known.state().isTerminal()) {
-      // The adopted container has exited, but it may be a copy of a container that still runs on
-      // another machine. Its end must therefore not be reported.
+      // Abandons the task without reporting its end. The container that the agent found at startup
+      // has exited, but it may be a copy of a container that still runs on another machine.
       abandon();
       return;
     }
@@ -223,8 +223,8 @@ final class TaskRun {
   }
 
   /**
-   * Returns the leader's status of a running task, without any reason that says that its node is
-   * unreachable.
+   * Returns the status that the leader has stored for a running task, without the reason that marks
+   * the task's node as unreachable.
    */
   private static TaskStatus inReach(Task running) {
     TaskStatus known = running.status();

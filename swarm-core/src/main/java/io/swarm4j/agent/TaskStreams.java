@@ -53,7 +53,7 @@ final class TaskStreams {
   void handle(long id, ToTask part) {
     OpenStream stream = open.get(id);
     if (part instanceof ToTask.Open begin) {
-      if (stream == null) { // If the stream already exists, the message is a duplicate.
+      if (stream == null) { // Ignores the message as a duplicate if the stream already exists.
         open(id, begin);
       }
     } else if (stream == null) {
@@ -182,7 +182,7 @@ final class TaskStreams {
     /** Starts the stream's operation on the task's container. This method is called once. */
     void start(Container container);
 
-    /** Handles a message from the manager, such as input or more credit. */
+    /** Handles a message from the manager, such as input or more flow-control credit for output. */
     void handle(ToTask part);
 
     /** Cancels the stream without sending a final message. */

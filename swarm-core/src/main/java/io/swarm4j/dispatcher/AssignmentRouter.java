@@ -163,7 +163,7 @@ final class AssignmentRouter {
       return;
     }
     if (after.state().isBefore(TaskState.ASSIGNED) || after.state().isTerminal()) {
-      return; // The task is not assigned yet, or has already terminated.
+      return; // Sends nothing, because the task is not assigned yet or has already terminated.
     }
     if (PendingDeletions.blocks(commit.after(), after)) {
       return;

@@ -84,7 +84,9 @@ final class AssignmentSource {
     ContainerSpec container = spec.task().container();
     Map<String, String> env = new TreeMap<>(container.env());
     env.putAll(parameters);
-    // Below level 5, a leader of an earlier version could give another attempt a different key.
+    // Adds the run's start time, which is part of its idempotency key, only from feature level 5
+    // on. A leader of an earlier version could omit it, and so give another attempt of the run a
+    // different key.
     if (run != null
         && WorkerLabels.isWorker(spec)
         && view.cluster().featureLevel() >= RUN_KEY_LEVEL) {

@@ -229,7 +229,8 @@ public final class Dispatcher implements Reconciler {
       return;
     }
     Session open = sessions.of(unfit.node());
-    // The node's goodbye message was lost, or this message has overtaken it.
+    // Closes the node's old session if it is still open. That happens if the node's message to
+    // close the session was lost, or this message has overtaken it.
     if (open != null && !unfit.ended().isEmpty()) {
       open.send(new ToNode.Refused(unfit.why()));
       liveness.disconnected(open, unfit.why());
@@ -303,8 +304,8 @@ public final class Dispatcher implements Reconciler {
   private void report(Session session, ToManager.Report report) {
     ControlLoop writes = controlLoop;
     if (writes == null || sessions.isRegistering(session.node)) {
-      // A new session is being opened, possibly by a restarted node. It will report all tasks
-      // again.
+      // Ignores the report if this manager is not the leader or the node is opening a new session,
+      // possibly after a restart. The node will report all its tasks again.
       return;
     }
     for (ToManager.TaskReport task : report.tasks()) {

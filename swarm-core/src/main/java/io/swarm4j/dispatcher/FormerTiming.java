@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the leader wait for leases that cannot be derived from the current state. There are two
- * cases:
+ * Makes the leader wait for task leases that cannot be derived from the current state. A lease is a
+ * node's time-limited permission to run a fenced task, which must never overlap with its
+ * replacement. There are two cases:
  *
  * <ul>
  *   <li>After the heartbeat period or the failover time has been shortened, a node that has not
@@ -74,8 +75,9 @@ final class FormerTiming {
   }
 
   /**
-   * Returns the time by which a fenced task must have stopped. This is {@code end}, or a later time
-   * if the task's node may still use an older and longer timing.
+   * Returns the time by which a task that depends on a lease must have stopped. This is {@code
+   * end}, or a later time if the task's node may still use a longer lease from before a change of
+   * the swarm's settings.
    */
   MonotonicTime extend(MonotonicTime end, State state, Task task) {
     return until != null && state.specOf(task).isFenced()
@@ -86,7 +88,8 @@ final class FormerTiming {
   void clusterChanged(Cluster before, Cluster after, Transaction tx) {
     if (!Objects.equals(before.longerBeatsUntil(), after.longerBeatsUntil())
         && before.spec().equals(after.spec())) {
-      return; // This change was written by this class.
+      // Ignores the change, because it is only the timestamp that this method has stored itself.
+      return;
     }
     Duration former = formerLease(before.spec(), after.spec(), tx);
     if (former != null) {
@@ -133,10 +136,12 @@ final class FormerTiming {
   }
 
   /**
-   * Returns the longest time for which a fenced task that is missing from the recovered state can
-   * keep running. In the worst case, its node renews the lease at the last moment, is ordered to
-   * stop the task, and uses the whole grace period. The result is positive even without fenced
-   * services, because a whole service may have been lost.
+   * Returns the longest time for which a task that is missing from the recovered state can keep
+   * running under its lease (its time-limited permission to run).
+   *
+   * <p>In the worst case, the task's node renews the lease at the last moment, is ordered to stop
+   * the task, and uses the whole grace period. The result is positive even if no known service uses
+   * leases, because a whole service may have been lost.
    */
   private static Duration longestLostLease(State state) {
     NodeTiming timing = NodeTiming.of(state.cluster().spec());

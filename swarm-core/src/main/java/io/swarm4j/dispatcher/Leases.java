@@ -61,7 +61,10 @@ final class Leases {
   private final Map<TaskId, Lease> leases = new LinkedHashMap<>();
   private @Nullable ControlLoop writes;
 
-  /** The lease of a fenced task that is assigned to a node and has not terminated. */
+  /**
+   * The lease, or time-limited permission to run, of a task that must never overlap with its
+   * replacement. The task is assigned to a node and has not terminated.
+   */
   private static final class Lease {
     private final Task task;
     private final Duration after;
@@ -69,7 +72,10 @@ final class Leases {
     /** Whether the task may have been sent to a node, by this leader or an earlier one. */
     private boolean given;
 
-    /** The session that holds the task, or null if no session of this leader has held it yet. */
+    /**
+     * The session of the agent process that runs the fenced task, or null if no session with this
+     * leader has claimed the task yet.
+     */
     private @Nullable Session holder;
 
     /** The time when this leader started to track the task. */
@@ -148,11 +154,13 @@ final class Leases {
   }
 
   /**
-   * Makes a session the holder of a fenced task's lease, unless the lease has expired or belongs to
-   * another node. A session claims a task by listing it in its inventory or in a report, which only
-   * the process that received the task can do.
+   * Records that an agent's session runs a fenced task (a task that may run only while it holds a
+   * lease). Does nothing if the lease has expired or belongs to another node.
    *
-   * @return whether the session has become the holder by this call
+   * <p>A session claims a task by listing the task when it registers or in a status report. Only
+   * the process that received the task can do that.
+   *
+   * @return whether this call has made the session the holder of the lease
    */
   boolean claim(Session session, TaskId task) {
     Lease lease = leases.get(task);
@@ -198,8 +206,9 @@ final class Leases {
   }
 
   /**
-   * Checks whether a fenced task must not start yet, because the state was recovered and tasks that
-   * are missing from it may still hold leases.
+   * Checks whether a fenced task (one that must never overlap with another task of its slot) must
+   * not start yet. This is the case after the state was recovered, while tasks that are missing
+   * from it may still hold a lease to run.
    */
   static boolean awaitsLostLeases(State state, Task task) {
     return task.isDesiredAlive()
@@ -228,12 +237,14 @@ final class Leases {
     View view = store.view();
     Duration beat = NodeTiming.of(view.cluster().spec()).heartbeat();
     Duration left =
-        // A task that is missing from the view has not been committed yet.
+        // If the task is missing from the view, it has not been committed yet, so its lease is
+        // checked again after one heartbeat period.
         view.task(lease.task.id()) == null ? beat : remaining(view, lease);
     if (left.compareTo(Duration.ZERO) > 0) {
       checkAfter(lease, left);
     } else if (due.plus(beat).isBefore(MonotonicTime.now(loop))) {
-      // The timer fired late, so this manager was paused. Process queued heartbeats first.
+      // The timer fired late, so this manager was paused. Checks the lease again later, so that
+      // queued heartbeats are processed first.
       checkAfter(lease, beat);
     } else {
       expire(lease);

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * manager's loop.
  */
 final class NodeLiveness {
-  /** The maximum number of volume deletion orders in one heartbeat response. */
+  /** The maximum number of requests to delete a volume that one heartbeat response carries. */
   private static final int MAX_DELETIONS = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -127,7 +127,8 @@ final class NodeLiveness {
 
   /**
    * Marks a node that is shutting down as disconnected, so that it receives no new tasks. The
-   * session stays open, so the node keeps its lease until its tasks have stopped.
+   * session stays open, so the node keeps its lease (its time-limited permission to run tasks)
+   * until its tasks have stopped.
    */
   private void markClosing(Transaction tx, Session session) {
     Node node = tx.node(session.node);
@@ -263,7 +264,8 @@ final class NodeLiveness {
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));
     } else if (due.plus(period()).isBefore(now)) {
-      // The timer fired late, so this manager was paused. Process queued heartbeats first.
+      // The timer fired late, so this manager was paused. Waits one more period to process queued
+      // heartbeats before marking the node as down.
       watch(session, period());
     } else {
       sessions.refuse(
@@ -346,9 +348,12 @@ final class NodeLiveness {
   }
 
   /**
-   * Makes all nodes register again when a commit enables the failover time, so that they learn the
-   * new timing. A node that still used Docker's timing could otherwise start a fenced task and keep
-   * it running for longer than the leader now waits.
+   * Makes all nodes register again when a commit sets the swarm's failover time, the configured
+   * time within which work moves off a lost node. The nodes thereby learn the new, derived
+   * timeouts.
+   *
+   * <p>A node that still used Docker's timeouts could otherwise start a task that depends on a
+   * lease, and keep it running for longer than the leader now waits.
    */
   void committed(Commit commit) {
     for (Change change : commit.changes()) {

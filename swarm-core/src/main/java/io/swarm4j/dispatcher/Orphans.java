@@ -12,16 +12,17 @@ import io.swarm4j.store.Transaction;
 
 /**
  * Marks the tasks of a node as orphaned when the node is not expected to report their status again.
- * This frees their slots, although the tasks may still be running. Fenced tasks are therefore
- * orphaned only by force. This class is stateless, and writes only to the caller's transaction.
+ * This frees their slots, although the tasks may still be running. Fenced tasks, which must never
+ * overlap with their replacements, are therefore orphaned only by force. This class is stateless,
+ * and writes only to the caller's transaction.
  */
 public final class Orphans {
   private Orphans() {}
 
   /**
-   * Marks all non-terminal tasks of a node as orphaned, including fenced tasks. This overrides
-   * fencing, so the replacement of a fenced task starts immediately although the old task may still
-   * be running.
+   * Marks all non-terminal tasks of a node as orphaned. This includes fenced tasks, which normally
+   * must have stopped before they are replaced. The replacement of such a task then starts
+   * immediately, although the old task may still be running.
    */
   public static void orphanAll(Transaction tx, NodeId node, String why) {
     String forced = why + "; by force, so its successor does not wait for its lease";

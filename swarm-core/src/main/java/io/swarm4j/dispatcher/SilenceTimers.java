@@ -24,8 +24,8 @@ final class SilenceTimers {
   /**
    * Creates the timers.
    *
-   * @param expired called for each node that has been silent for so long that its fenced tasks must
-   *     have stopped
+   * @param expired called for each node that has been silent for so long that its lease has
+   *     expired, so that the tasks which depend on the lease must have stopped
    */
   SilenceTimers(Loop loop, Consumer<NodeId> expired) {
     this.loop = loop;
@@ -33,8 +33,9 @@ final class SilenceTimers {
   }
 
   /**
-   * Restarts the timer of a node, because the node may have been granted a lease just now. Without
-   * a failover time, only cancels the timer.
+   * Restarts the timer that measures how long a node has been silent, because the node may have
+   * been granted a lease just now. If the swarm has no failover time configured, only cancels the
+   * timer.
    */
   void renew(NodeId node, NodeTiming timing) {
     cancel(node);
@@ -66,8 +67,8 @@ final class SilenceTimers {
   }
 
   /**
-   * Checks whether the timer of a node is still running, which means that the node may still run
-   * fenced tasks.
+   * Checks whether the timer of a node is still running. If so, the node's lease may still be
+   * valid, and the node may still run the tasks that depend on it.
    */
   boolean isRunning(NodeId node) {
     return timers.containsKey(node);

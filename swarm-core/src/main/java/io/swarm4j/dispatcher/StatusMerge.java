@@ -61,7 +61,7 @@ final class StatusMerge {
     }
     TaskStatus merged =
         keepingHold(
-            // Agents up to version 0.3.0 do not truncate long texts.
+            // Truncates long texts here, because agents up to version 0.3.0 do not.
             task, Redactor.cut(redacted(tx, task, reported)));
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));

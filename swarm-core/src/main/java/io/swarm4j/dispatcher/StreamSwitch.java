@@ -25,7 +25,10 @@ final class StreamSwitch implements NodeStreams {
   private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
   private final AtomicLong lastStream = new AtomicLong();
 
-  /** Makes a newly opened session available for streams. */
+  /**
+   * Registers a node's newly opened session, so that streams to the node's tasks, such as logs and
+   * commands, can use it.
+   */
   void opened(Session session) {
     sessions.put(session.node, session);
   }

@@ -99,8 +99,9 @@ final class UsageHandover {
   }
 
   /**
-   * Sends the totals to all managers. The returned stage completes once a majority has confirmed
-   * them or, if that takes too long, once the totals have been committed to the log.
+   * Sends resource usage totals that are not stored yet to all managers, so that they survive a
+   * change of leader. The returned stage completes once a majority has confirmed the totals or, if
+   * that takes too long, once they have been committed to the log.
    */
   CompletionStage<Void> share(State state, List<Sample> totals) {
     if (totals.isEmpty()) {

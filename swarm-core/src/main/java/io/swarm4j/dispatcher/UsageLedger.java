@@ -66,7 +66,7 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Adds usage samples to the accounts of their tasks.
+   * Adds resource usage samples to the running totals (accounts) of their tasks.
    *
    * @param node the node that took the samples, whose totals are accepted only for its own tasks;
    *     null for totals that an earlier leader has already accepted
@@ -130,7 +130,10 @@ final class UsageLedger implements Reconciler {
     settleDue(tx);
   }
 
-  /** Returns the current account of a task, or an empty account if no usage has been recorded. */
+  /**
+   * Returns the current resource usage totals of a task, or an empty account if no usage has been
+   * recorded.
+   */
   UsageAccount accountOf(State state, Task task) {
     UsageAccountId id = UsageAccountId.of(task.id());
     UsageAccount known = find(state, id);
@@ -166,7 +169,8 @@ final class UsageLedger implements Reconciler {
           due.add(UsageAccountId.of(task.id()));
         }
       } else if (change.after() instanceof Cluster) {
-        // An upgrade may have finished, which allows accounts to be stored.
+        // Retries storing all unstored usage totals, because the cluster may now have the feature
+        // level that this requires.
         due.addAll(unstored.keySet());
       } else if (change.before() instanceof Task task) {
         noteDeleted(tx, task);
@@ -216,8 +220,8 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Checks whether an account must be closed, because its task or service was deleted or its scope
-   * is being removed.
+   * Checks whether a stored usage total (an account) must be closed, because its task or service
+   * was deleted or its scope is being removed.
    */
   private static boolean isClosed(State state, UsageAccount account) {
     if (account.task() != null && state.task(account.task()) == null) {

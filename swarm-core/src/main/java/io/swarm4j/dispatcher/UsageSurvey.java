@@ -141,8 +141,8 @@ final class UsageSurvey {
       if (samples.putIfAbsent(node.id(), measured.samples()) != null) {
         return; // Ignore a duplicate message.
       }
-      // The samples are too late for this report. Record them anyway, because no later sample
-      // contains these connections.
+      // Records the samples although they are too late for this report, because no later sample
+      // contains their connections.
       if (concluded) {
         writes.offer(
             tx -> {

@@ -37,12 +37,12 @@ public final class GuestServices {
   private GuestServices() {}
 
   /**
-   * Returns the names by which the Docker Engine knows the standalone container that a guest
-   * service represents. These are the container's name and its short id, which is also its default
+   * Returns the names by which the Docker Engine knows the standalone container for which a service
+   * is a placeholder. These are the container's name and its short id, which is also its default
    * host name.
    *
    * @param spec the spec of a service
-   * @return the names, or an empty list if the service is not a guest service
+   * @return the names, or an empty list if the service is no such placeholder
    */
   public static List<String> names(ServiceSpec spec) {
     String id = spec.labels().getOrDefault(CONTAINER_LABEL, "");
@@ -65,7 +65,8 @@ public final class GuestServices {
   }
 
   /**
-   * {@return the placement that pins a guest service to the node of its standalone container}
+   * {@return the placement that pins a placeholder service to the node of the standalone container
+   * that it represents}
    *
    * @param node the id of the container's node
    */
@@ -74,8 +75,8 @@ public final class GuestServices {
   }
 
   /**
-   * {@return the node of the standalone container that a service represents, or null if the service
-   * is not a guest service}
+   * {@return the node of the standalone container for which a service is a placeholder, or null if
+   * the service is no such placeholder}
    *
    * @param spec the spec of the service
    */

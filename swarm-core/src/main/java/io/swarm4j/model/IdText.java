@@ -86,7 +86,7 @@ final class IdText {
         carry = sum >>> LIMB;
       }
       if (carry != 0) {
-        return null; // The number does not fit into 128 bits.
+        return null; // Rejects the text, because the number does not fit into 128 bits.
       }
     }
     return limbs;

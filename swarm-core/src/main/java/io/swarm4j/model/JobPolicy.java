@@ -65,8 +65,8 @@ public record JobPolicy(
   public static final int DEFAULT_KEEP = 10;
 
   /**
-   * Limits concurrent runs, because the service is written to the store with all its runs whenever
-   * one run starts or finishes.
+   * The maximum number of concurrent runs of a job. The number is limited because the service is
+   * written to the store with all its runs whenever one run starts or finishes.
    */
   private static final int MAX_CONCURRENT_RUNS = 256;
 

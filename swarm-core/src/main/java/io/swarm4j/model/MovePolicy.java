@@ -135,7 +135,7 @@ public record MovePolicy(
     }
 
     /**
-     * {@return an allowance of a percentage of the service's desired tasks}
+     * {@return a limit that is a percentage of the service's desired tasks}
      *
      * @param percent the percentage, from 0 to 100
      * @throws InvalidSpecException if the percentage is out of range

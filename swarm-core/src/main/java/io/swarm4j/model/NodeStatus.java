@@ -14,14 +14,15 @@ import java.time.Instant;
 public record NodeStatus(NodeState state, String message, String address, Instant since) {
 
   /**
-   * The status message of a node that is down and has been silent for so long that its fenced tasks
-   * must have stopped.
+   * The status message of a node that is down and has been silent for so long that its lease has
+   * expired. All its tasks that depend on that lease must have stopped.
    */
   private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 
   /**
-   * {@return whether the node is down and has been silent for longer than its lease} This applies
-   * only to swarms that set {@link ClusterSpec#failover()}.
+   * {@return whether the node is down and has been silent for longer than its lease} The lease is
+   * the node's time-limited permission to run fenced tasks, which must never overlap with their
+   * replacements. This applies only to swarms that set {@link ClusterSpec#failover()}.
    *
    * <p>The start of a replacement task does not depend on this flag. Instead, a fenced task whose
    * lease has expired is marked as {@link TaskState#ORPHANED}.

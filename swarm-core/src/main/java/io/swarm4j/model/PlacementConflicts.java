@@ -29,8 +29,8 @@ final class PlacementConflicts {
     }
     for (int i = 0; i < affinities.size() && !nears.isEmpty(); i++) {
       Affinity apart = affinities.get(i);
-      // A near rule for the same node conflicts with every apart rule, because tasks on one node
-      // share all attributes.
+      // Finds the near rule that conflicts with this apart rule. A near rule that requires the same
+      // node conflicts whatever the attribute is, because tasks on one node share all attributes.
       Affinity near =
           nears.getOrDefault(
               key(apart.service(), apart.attribute()),

@@ -312,8 +312,8 @@ public record Service(
   }
 
   /**
-   * {@return a copy of this service without its {@link Hold}, so that the current spec may replace
-   * tasks}
+   * {@return a copy of this service that no longer waits for jobs, canaries or approval} The copy
+   * has no {@link Hold}, so its current spec may replace tasks.
    */
   public Service withoutHold() {
     return new Service(
@@ -407,7 +407,8 @@ public record Service(
 
   /**
    * {@return whether the task is a canary that must not receive any of the service's connections}
-   * This is the case if the canaries' share is 0, or if the release is no longer held.
+   * This is the case if the update policy gives canaries no share of the traffic, or if the update
+   * is no longer waiting for jobs, canaries or approval.
    *
    * @param task a task of this service
    */
@@ -417,9 +418,9 @@ public record Service(
   }
 
   /**
-   * {@return this service as it applies to tasks that are not canaries} While a release is held,
-   * the result has the previous, stable spec as its current spec. Otherwise the result is this
-   * service. The result is only for reading, and must never be stored.
+   * {@return this service as it applies to tasks that are not canaries} While a new spec waits for
+   * jobs, canaries or approval, the result has the previous, stable spec as its current spec.
+   * Otherwise the result is this service. The result is only for reading, and must never be stored.
    */
   public Service stable() {
     ServiceSpec stable = hold == null ? null : specAt(hold.stableVersion());

@@ -14,9 +14,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Manages the extra slots in which the canary tasks of a held release run. Canary slots are
- * numbered, even in a global service, and {@link ReplicatedServices} keeps them filled like
- * ordinary slots.
+ * Manages the extra slots in which canary tasks run a new spec before that spec is promoted. Canary
+ * slots are numbered, even in a global service, and {@link ReplicatedServices} keeps them filled
+ * like ordinary slots.
  */
 final class Canaries {
   private Canaries() {}

@@ -92,7 +92,10 @@ final class ClockSteps {
     return Optional.of(new SwarmClock.Bounds(tx.now(), tx.now())); // The managers share one clock.
   }
 
-  /** Notices a step; before anything is stamped in a turn. */
+  /**
+   * Detects and records a jump of the wall clock. Called in each iteration of the control loop,
+   * before any timestamp is taken.
+   */
   void check() {
     MonotonicTime monotonic = MonotonicTime.now(loop);
     Instant now = loop.now();

@@ -61,8 +61,8 @@ public final class ControlLoop implements AutoCloseable {
   private static final int MAX_IN_FLIGHT = 16;
 
   /**
-   * The maximum number of passes over the reconcilers in one turn. Any remaining work is left to
-   * the next turn.
+   * The maximum number of passes over the reconcilers in one iteration of the control loop. Any
+   * remaining work is left to the next iteration.
    */
   private static final int MAX_ROUNDS = 64;
 
@@ -103,8 +103,8 @@ public final class ControlLoop implements AutoCloseable {
    * Queues a request for the next transaction. May be called from any thread.
    *
    * @param request reads and writes the transaction. If it throws, its writes are discarded and the
-   *     returned stage fails. It runs again in the next turn if another request has written the
-   *     same object in this turn
+   *     returned stage fails. If another request has written the same object in this transaction,
+   *     it runs again in the next one
    * @return a stage that completes on the manager's loop once the writes are committed
    */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
@@ -116,13 +116,16 @@ public final class ControlLoop implements AutoCloseable {
             result.completeExceptionally(new UnavailableException("the swarm is closed"));
           } else if (!leading) {
             result.completeExceptionally(
-                new UnavailableException("this manager does not lead the swarm; send the request to the leader"));
+                new UnavailableException(
+                    "this manager does not lead the swarm; send the request to the leader"));
           } else {
             requests.add(new Request<>(request, actor, result));
             planTurn();
           }
         };
-    if (closed || loop.isCurrent()) { // After close(), the loop may no longer accept work.
+    // Runs directly if already on the loop, or after close(), when the loop may no longer accept
+    // work.
+    if (closed || loop.isCurrent()) {
       enqueue.run();
     } else {
       loop.execute(enqueue);
@@ -140,7 +143,8 @@ public final class ControlLoop implements AutoCloseable {
   public CompletionStage<@Nullable Void> offer(Consumer<Transaction> duty) {
     if (!leading || closed) {
       return CompletableFuture.failedFuture(
-          new UnavailableException("this manager does not lead the swarm; send the request to the leader"));
+          new UnavailableException(
+              "this manager does not lead the swarm; send the request to the leader"));
     }
     Duty accepted = new Duty(duty, new CompletableFuture<>());
     duties.add(accepted);
@@ -231,8 +235,9 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   /**
-   * Returns whether a request has created an object that an earlier request of this turn deleted. A
-   * commit has one change for each object, so watchers would never see the deletion.
+   * Returns whether a request has re-created an object that an earlier request in the same
+   * transaction deleted. A commit has only one change for each object, so watchers would never see
+   * the deletion.
    */
   private static boolean recreates(
       StoreTransaction tx, StoreTransaction.Savepoint before, State atStart) {

@@ -53,8 +53,8 @@ public final class DependencyGate implements Reconciler {
   }
 
   /**
-   * The waiting tasks of a {@link Dependent}, and the keys under which it is indexed in {@link
-   * #dependents}.
+   * The tasks of one spec version that are waiting for their dependencies, and the keys under which
+   * that version is indexed in {@link #dependents}.
    */
   private record Waiting(Set<TaskId> tasks, List<String> names) {}
 

@@ -25,7 +25,8 @@ final class FenceGate {
   private FenceGate() {}
 
   /**
-   * Checks whether a task is fenced and may still be running, regardless of the state of its node.
+   * Checks whether a task must never overlap with its replacement (is fenced) and may still be
+   * running, regardless of the state of its node.
    */
   static boolean mayHold(State state, Task task) {
     return task.holdsNode() && state.specOf(task).isFenced();
@@ -60,9 +61,11 @@ final class FenceGate {
 
   /**
    * Returns the tasks that may still be running in the same slot of a removed service with the same
-   * name. Fencing thus also holds when a service is removed and created again. If the removed
-   * service was a different kind of worker, or had a different number of shards, the tasks of all
-   * its slots are considered.
+   * name. The guarantee that two tasks of a slot never overlap thus also holds when a service is
+   * removed and created again.
+   *
+   * <p>The tasks of all slots are considered if the removed service had a different number of
+   * shards, or was declared as a different kind (such as singleton instead of shards).
    */
   static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
     Service service = tx.service(id);

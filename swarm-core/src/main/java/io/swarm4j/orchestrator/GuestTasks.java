@@ -45,7 +45,8 @@ public final class GuestTasks implements Reconciler {
   private static boolean isRefused(Task task) {
     return task.state() == TaskState.PENDING
         && !task.status().err().isEmpty()
-        // A tenant must not be able to bypass its quota by setting the guest label.
+        // Only in the default scope, so that a tenant cannot bypass its quota by labelling a
+        // service as a standalone container.
         && task.scope().isEmpty();
   }
 

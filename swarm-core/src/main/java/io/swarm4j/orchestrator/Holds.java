@@ -21,14 +21,17 @@ import java.util.Objects;
  * starts and stops the tasks on the leader.
  */
 final class Holds {
-  /** The prefix of the status message of a rollback that aborts a held release. */
+  /**
+   * The prefix of the status message of a rollback that aborts an update which was still waiting
+   * for jobs, canaries or approval.
+   */
   static final String ABORTED = "release aborted";
 
   private Holds() {}
 
   /**
-   * Returns a copy of the service whose current spec is held, starting with the stage that runs the
-   * release's jobs.
+   * Returns a copy of the service whose current spec must wait for jobs, canaries or approval
+   * before it replaces tasks. The wait starts with the stage that runs the jobs.
    *
    * @param stable the version of the spec that tasks run in the meantime, or 0 for a new service
    * @param lastChange the revision of the service's previous change; see {@link
@@ -96,7 +99,8 @@ final class Holds {
   }
 
   /**
-   * Returns the hold of a service.
+   * Returns the status of a service's update that is waiting for jobs, canaries or approval (a held
+   * release).
    *
    * @param verb the requested operation, for the error message
    * @throws ConflictException if the service has no held release

@@ -219,7 +219,7 @@ public final class JobScheduler implements Reconciler {
   private static List<Instant> wanted(JobSchedule schedule, List<Instant> dues, boolean onTime) {
     int last = dues.size() - 1;
     if (schedule.concurrency() == Concurrency.REPLACE && last > 0) {
-      // The last run would replace the earlier runs anyway.
+      // Keeps only the last due time, because its run would replace the earlier runs anyway.
       return wanted(schedule, dues.subList(last, last + 1), onTime);
     }
     return switch (schedule.missedRuns()) {

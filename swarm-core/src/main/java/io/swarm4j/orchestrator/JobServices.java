@@ -79,7 +79,7 @@ final class JobServices {
     for (JobRun old : status.active()) {
       noticed = JobWrites.end(tx, noticed, old, JobRun.State.CANCELLED, "the spec has changed");
     }
-    // Docker keeps the terminated tasks of a replicated job.
+    // Keeps the terminated tasks of a replicated job, as Docker does.
     boolean keepsEnded = service.spec().mode() instanceof ServiceMode.ReplicatedJob;
     for (Task task : tx.tasksOf(service.id())) {
       if (!keepsEnded || !task.state().isTerminal()) {
@@ -90,8 +90,8 @@ final class JobServices {
   }
 
   /**
-   * Reopens the finished run of a global job that runs on deployment, if an eligible node has not
-   * run the job yet.
+   * Reopens the finished run of a global job if an eligible node has not run the job yet. This
+   * applies only to jobs that run as soon as they are created or changed.
    */
   private Service welcome(Transaction tx, Service service) {
     JobRun last = JobWrites.status(tx, service).latest();

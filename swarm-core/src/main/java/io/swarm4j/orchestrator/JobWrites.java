@@ -79,9 +79,11 @@ public final class JobWrites {
   }
 
   /**
-   * Returns the number of the next run. Workers may use it as an idempotency key, so the numbers of
-   * a called worker skip those that a restore has lost. A schedule repeats its lost runs on
-   * purpose.
+   * Returns the number of the job's next run.
+   *
+   * <p>A job that the application declares in code may use this number as an idempotency key. If
+   * such a job has no schedule, it therefore skips the numbers of runs that were lost when a backup
+   * was restored. A scheduled job repeats its lost runs on purpose.
    */
   private static int nextNumber(Transaction tx, Service service, JobStatus status) {
     boolean isCalled =
@@ -141,9 +143,9 @@ public final class JobWrites {
   }
 
   /**
-   * Returns the most recently finished runs of a job that allows concurrent runs. They are ordered
-   * by end time, and at least as many are kept as can finish at once. A caller can thus see the
-   * result of a long run, however many short runs started after it.
+   * Returns the most recently finished runs of a job that allows concurrent runs. The runs are
+   * selected by end time, and at least as many are returned as can finish at once. Keeping these
+   * runs lets a caller see the result of a long run, however many short runs started after it.
    */
   private static Set<JobRun> endedLast(List<JobRun> runs, JobPolicy policy) {
     return runs.stream()

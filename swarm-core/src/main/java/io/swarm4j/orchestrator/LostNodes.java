@@ -225,7 +225,7 @@ final class LostNodes {
   }
 
   /**
-   * Records that {@code standIn} temporarily replaces a task on an unreachable node. The stand-in
+   * Records that the task {@code standIn} temporarily replaces a task on an unreachable node. It
    * counts against the limit of simultaneous replacements.
    */
   void standsIn(Transaction tx, Task task, NodeId node, Task standIn) {

@@ -407,9 +407,11 @@ final class Moves {
   }
 
   /**
-   * Returns the maximum number of parallel moves of a service. There is no limit if the service
-   * stops old tasks first and allows no task to be missing. None of its moves can then finish, so
-   * all wait for their timeout together.
+   * Returns the maximum number of a service's tasks that may move to other nodes in parallel.
+   *
+   * <p>There is no limit if the service stops old tasks first but allows no task to be unavailable.
+   * No move of such a service can finish before its timeout, so all moves wait for their timeouts
+   * together.
    */
   private static int mostMoves(Service service, MovePolicy policy, int wanted) {
     boolean stuck =

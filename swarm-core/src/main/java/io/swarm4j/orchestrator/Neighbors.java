@@ -29,14 +29,14 @@ final class Neighbors {
   private final Map<Floor, Integer> least = new HashMap<>();
 
   /**
-   * The cache key for the task counts of a service by the values of a node attribute, excluding the
-   * tasks in {@code gone}.
+   * The key of a cached count of a service's tasks, grouped by the values of a node attribute. The
+   * count excludes the tasks in {@code gone}.
    */
   private record Census(ServiceId service, String attribute, Set<TaskId> gone) {}
 
   /**
-   * The cache key for the lowest task count among the eligible values of a topology limit's
-   * attribute, excluding the tasks in {@code gone}.
+   * The key of a cached minimum for a topology limit. The minimum is the lowest task count in any
+   * eligible group of nodes, such as a zone, excluding the tasks in {@code gone}.
    */
   private record Floor(TopologyLimit limit, Set<TaskId> gone) {}
 
@@ -47,8 +47,8 @@ final class Neighbors {
   }
 
   /**
-   * Checks whether all required rules allow another task on the node, assuming that the tasks in
-   * {@code gone} have stopped.
+   * Checks whether all required affinity and topology rules allow another task of the service on
+   * the node, assuming that the tasks in {@code gone} have stopped.
    */
   boolean allow(Node node, Set<TaskId> gone) {
     if (!placement.hasRules()) {

@@ -83,8 +83,8 @@ public final class OutdatedTasks {
 
   /**
    * Checks whether a task has an outdated version of a secret or config whose change policy is
-   * {@code RESTART}. This happens, for example, after the rollback of the release that was to
-   * deliver the new version.
+   * {@code RESTART}. This happens, for example, if the update that was to deliver the new version
+   * has been rolled back.
    */
   private static boolean hasOldPayload(State state, ContainerSpec spec, Task task) {
     for (PayloadReference reference : spec.payloads()) {
@@ -125,7 +125,7 @@ public final class OutdatedTasks {
    */
   private static TaskSpec withEnv(Service service, TaskSpec old) {
     ContainerSpec first = service.spec().task().container();
-    // The history is ordered from newest to oldest.
+    // Goes through the service's earlier specs from newest to oldest.
     for (SpecRevision revision : service.history()) {
       ContainerSpec earlier = revision.spec().task().container();
       if (revision.version() >= service.envKnownFrom() && isEnvSpecial(earlier)) {

@@ -44,6 +44,6 @@ public final class PayloadChanges implements Reconciler {
 
   @Override
   public void end() {
-    // This reconciler has no state.
+    // Does nothing, because this reconciler has no state.
   }
 }

@@ -41,7 +41,9 @@ final class PendingStarts {
   private final Map<TaskId, Start> starts = new LinkedHashMap<>();
   private final Map<TaskId, Set<Start>> byPredecessor = new LinkedHashMap<>();
 
-  /** The awaited predecessors that have not been ordered to stop yet. */
+  /**
+   * The old tasks that a replacement is waiting for, and that have not been ordered to stop yet.
+   */
   private final Set<TaskId> living = new HashSet<>();
 
   private final BiConsumer<Task, Transaction> overdue;
@@ -200,7 +202,10 @@ final class PendingStarts {
     recall(tx, next, awaited, tx.now());
   }
 
-  /** Starts the timeout for an awaited predecessor that has just been ordered to stop. */
+  /**
+   * Starts the timeout for an old task that has just been ordered to stop, if a replacement task is
+   * waiting for it.
+   */
   void toldToEnd(Transaction tx, TaskId predecessor) {
     if (living.remove(predecessor)) {
       giveUpLater(tx, predecessor);
@@ -297,7 +302,9 @@ final class PendingStarts {
     start.delayPassed = true;
     Task task = starts.get(start.task) == start ? tx.task(start.task) : null;
     if (task != null && task.state().isTerminal()) {
-      overdue.accept(task, tx); // The task's replacement inherits its predecessors.
+      // Reports that the task terminated while it was waiting to start. Its replacement will wait
+      // for the same predecessors.
+      overdue.accept(task, tx);
     } else if (start.mayGo()) {
       release(start, tx);
     } else if (task != null) {
@@ -330,8 +337,9 @@ final class PendingStarts {
   }
 
   /**
-   * Checks whether a prepared task that this class does not track is waiting for other services. A
-   * task that waits for a running predecessor to stop is excluded.
+   * Checks whether a task that is prepared but not started is waiting for the services that it
+   * depends on. Returns false if the task is waiting for its running predecessor to stop. This
+   * check is for tasks that this class does not track.
    */
   private static boolean waitedForServices(Transaction tx, Task task) {
     Takeover takeover = task.takeover();

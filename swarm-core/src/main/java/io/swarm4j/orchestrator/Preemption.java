@@ -39,8 +39,8 @@ public final class Preemption implements Reconciler {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   /**
-   * The maximum number of victim searches in one batch. In a large swarm, each search examines many
-   * tasks.
+   * The maximum number of searches for tasks to preempt in one batch. In a large swarm, each search
+   * examines many tasks.
    */
   private static final int MAX_SEARCHES = 8;
 
@@ -263,10 +263,10 @@ public final class Preemption implements Reconciler {
   }
 
   /**
-   * Checks whether all chosen tasks have a lower priority, and their services allow them all to be
-   * missing at the same time.
+   * Checks whether the chosen tasks may be preempted. They must all have a priority below {@code
+   * priority}, and their services must allow them all to be unavailable at the same time.
    *
-   * @param spare caches how many more tasks each service allows to be missing
+   * @param spare caches how many more tasks each service allows to be unavailable
    */
   private static boolean mayEnd(
       State state, List<Task> chosen, int priority, Map<ServiceId, Integer> spare) {
@@ -279,7 +279,8 @@ public final class Preemption implements Reconciler {
           || priority(state, task) >= priority) {
         return false;
       }
-      // A task that is not ready already counts as missing.
+      // Counts only ready tasks against the service's limit of unavailable tasks, because the other
+      // tasks are unavailable already.
       int ready = task.status().isReady() ? 1 : 0;
       int most = spare.computeIfAbsent(service.id(), id -> Takeovers.spare(state, service));
       if (counts.merge(service.id(), ready, Integer::sum) > most) {

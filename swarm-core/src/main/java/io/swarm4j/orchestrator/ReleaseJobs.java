@@ -36,8 +36,10 @@ final class ReleaseJobs {
   record Progress(Hold hold, String awaited, boolean failed) {}
 
   /**
-   * Returns, for each job of a release, the number of the first run that counts for the release.
-   * This is normally the job's next run. A job that runs whenever its spec changes may have been
+   * Returns, for each job that must precede a service's update, the number of the first run that
+   * counts for the update.
+   *
+   * <p>This is normally the job's next run. A job that runs whenever its spec changes may have been
    * updated just before the service, in which case its latest run counts.
    *
    * @param lastChange a run that has already started counts only if it started after this revision
@@ -119,7 +121,8 @@ final class ReleaseJobs {
   }
 
   /**
-   * Records the jobs of a held release that have completed, and starts the next job if necessary.
+   * Records which of the jobs that must precede a service's update have completed, and starts the
+   * next job if necessary.
    *
    * @param mayStart false if no run may be started yet, because the specs of the jobs may be about
    *     to change
@@ -132,7 +135,8 @@ final class ReleaseJobs {
         continue;
       }
       Service job = find(tx, service, name);
-      // A job that was removed and created again numbers its runs from 1.
+      // Lowers the number of the first run that counts if necessary, because a job that was removed
+      // and created again numbers its runs from 1.
       int from = first.merge(name, nextRun(job), Math::min);
       Hold noted = hold.withJobs(first, completed);
       if (job == null || !job.spec().mode().isJob()) {

@@ -27,8 +27,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Advances held releases through their stages: jobs, canaries and promotion. After the promotion,
- * the {@link Updater} replaces the remaining tasks.
+ * Advances held releases, which are spec changes that must wait before they replace any task. Such
+ * a release passes through three stages: jobs, canaries and promotion. After the promotion, the
+ * {@link Updater} replaces the remaining tasks.
  *
  * <p>Each step is derived from the stored {@link Hold} and written atomically, so a new leader
  * continues where the previous leader stopped.
@@ -64,8 +65,8 @@ final class Releases {
   }
 
   /**
-   * Advances the held releases that the changes affect. The contract is that of {@link
-   * Reconciler#reconcile}.
+   * Advances the updates that are waiting for jobs, canaries or approval, if the given changes
+   * affect them. The contract is that of {@link Reconciler#reconcile}.
    */
   void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
@@ -103,7 +104,9 @@ final class Releases {
       held.remove(id);
       store(tx, Canaries.resize(tx, service, 0));
     } else {
-      if (service.hold().stage() == Stage.JOBS) { // Every hold starts in this stage.
+      // Removes the unfinished replacements of an earlier roll-out. This is done in the jobs stage,
+      // because every waiting update starts there.
+      if (service.hold().stage() == Stage.JOBS) {
         dropSuccessors(tx, service);
       }
       runJobs(tx, service, service.hold());
@@ -129,8 +132,8 @@ final class Releases {
   private void runJobs(Transaction tx, Service service, Hold hold) {
     boolean jobsDone = hold.completedJobs().containsAll(service.spec().effectiveUpdate().before());
     if (hold.stage() == Stage.FAILED && jobsDone) {
-      // A failed canary needs a user's decision. Only a failed job is retried, when its spec
-      // changes.
+      // Stays in the failed stage, because a failed canary needs a user's decision. Only a failed
+      // job is retried, when its spec changes.
       return;
     }
     boolean settled =
@@ -149,7 +152,7 @@ final class Releases {
           State.UPDATING,
           "waits for " + jobs.awaited());
     } else if (hold.stableVersion() == 0) {
-      // This is the service's first release, so there are no tasks to replace.
+      // Ends the wait without canaries, because the service is new and has no tasks to replace.
       tx.put(present.withoutHold().withoutUpdateStatus());
     } else {
       runCanaries(tx, Canaries.resize(tx, present, Canaries.wanted(tx, present)), jobs.hold());
@@ -243,8 +246,8 @@ final class Releases {
   }
 
   /**
-   * Checks whether {@code wait} has elapsed since a timestamp. If not, schedules another check of
-   * the service for that time.
+   * Checks whether {@code wait} has elapsed since the time {@code since}. If not, schedules another
+   * check of the service for the end of the wait.
    */
   private boolean isDue(Service service, Instant since, Duration wait) {
     Duration left = ClockSteps.remaining(control, since, wait);

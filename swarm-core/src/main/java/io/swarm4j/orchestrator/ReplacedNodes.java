@@ -7,8 +7,8 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.store.Transaction;
 
 /**
- * Deletes a manager node after a new member has replaced it. The fenced tasks of the deleted node
- * keep their leases.
+ * Deletes a manager node after a new cluster member has replaced it. Tasks of the deleted node that
+ * hold a lease (a time-limited permission to run) keep that lease.
  */
 final class ReplacedNodes {
   private ReplacedNodes() {}

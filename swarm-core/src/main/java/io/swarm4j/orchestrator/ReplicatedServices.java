@@ -58,7 +58,10 @@ final class ReplicatedServices {
     plans.clear();
   }
 
-  /** Discards the cached plan of a service, because a change has made the plan obsolete. */
+  /**
+   * Discards the cached steps for scaling and repairing a service, because a change has made them
+   * obsolete.
+   */
   void replan(ServiceId service) {
     plans.remove(service);
   }

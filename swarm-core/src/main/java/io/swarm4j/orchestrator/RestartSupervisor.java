@@ -70,7 +70,8 @@ public final class RestartSupervisor implements Reconciler {
             takeovers.consider(tx, task);
           }
         } else if (tasks.get(0).state() == TaskState.NEW) {
-          takeovers.consider(tx, tasks.get(0)); // The task may be competing for an IP address.
+          // Tracks a new task as well, because it may be competing for an IP address.
+          takeovers.consider(tx, tasks.get(0));
         }
       }
     }
@@ -191,8 +192,8 @@ public final class RestartSupervisor implements Reconciler {
    * Stops {@code old} if it is still running, and creates a replacement in its slot if the restart
    * policy allows that.
    *
-   * <p>While a roll-out is paused, a task that did not terminate on its own is replaced with the
-   * same release, because moving a task is not a step of the roll-out.
+   * <p>While a roll-out is paused, a task that did not terminate on its own is replaced without
+   * being updated to the new spec, because moving a task is not a step of the roll-out.
    *
    * @param cause the reason for stopping the task; ignored if the task has already terminated
    * @return the new task, or null if no replacement was created
@@ -204,7 +205,9 @@ public final class RestartSupervisor implements Reconciler {
       return null;
     }
     if (Takeovers.isOneOfSeveral(tx, old)) {
-      return null; // The task's predecessor still runs in the slot. The takeover is retried later.
+      // Creates no replacement, because the task's predecessor still runs in the slot. The attempt
+      // to replace that predecessor is retried later.
+      return null;
     }
     Service service = ServiceWrites.forSuccessorOf(tx, present, old);
     RestartPolicy policy = service.spec().task().effectiveRestart();

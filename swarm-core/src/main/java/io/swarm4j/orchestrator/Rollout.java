@@ -100,8 +100,9 @@ final class Rollout {
     void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots);
 
     /**
-     * Called with {@code still} set to true when all slots have been processed but no task of the
-     * new spec has run yet, and with false when that is no longer the case.
+     * Reports whether the roll-out is only waiting for a task of the new spec to run. {@code still}
+     * is true when all slots have been processed but no such task has run yet, and false when that
+     * is no longer the case.
      */
     void unproven(Transaction tx, Rollout rollout, boolean still);
 
@@ -320,7 +321,9 @@ final class Rollout {
       return;
     }
     if (present != null && !isProven(tx, present)) {
-      step(tx); // The service has gained tasks in the meantime, and none has run yet.
+      // Continues the roll-out instead of completing it, because the service has gained tasks in
+      // the meantime and none has run yet.
+      step(tx);
     } else {
       stopped = true;
       outcome.completed(tx, this);
@@ -349,7 +352,9 @@ final class Rollout {
         if (OutdatedTasks.isOutdated(tx, present, task)) {
           old.add(task);
         } else {
-          begun = task; // This replacement was created by an earlier leader, or before a pause.
+          // Reuses this replacement task, which an earlier leader created or which was created
+          // before the roll-out paused.
+          begun = task;
         }
       }
     }
@@ -467,7 +472,9 @@ final class Rollout {
       settle(tx, replacement);
       return;
     } else if (TaskWaits.isForQuota(next)) {
-      return; // Another node would not help, because the scope's quota is exhausted.
+      // Keeps the new task waiting. Another node would not help, because the scope's quota is
+      // exhausted.
+      return;
     }
     byNewTask.remove(next.id());
     Task later = null;

@@ -9,7 +9,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.State;
 
-/** Checks whether the tasks of a release have demonstrated that the release can run. */
+/** Checks whether the tasks of a service's new spec have demonstrated that the spec can run. */
 final class RolloutProof {
   private RolloutProof() {}
 
@@ -48,8 +48,8 @@ final class RolloutProof {
   }
 
   /**
-   * Checks whether any task that matches the current spec should be running, or has terminated on
-   * its own.
+   * Checks whether the service has a task of the current spec that either should be running or has
+   * terminated on its own.
    */
   static boolean hasAnyTried(State state, Service service) {
     return state.tasksOf(service.id()).stream()

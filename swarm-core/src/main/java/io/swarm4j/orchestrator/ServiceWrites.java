@@ -102,8 +102,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns a copy of the service with a new release. The release is held if its update policy
-   * requires that, unless it is equivalent to the stable release.
+   * Returns a copy of the service with a new spec to roll out. If the update policy requires jobs,
+   * canaries or approval first, the roll-out is put on hold. It is not put on hold if the new spec
+   * would replace no task of the last stable spec.
    */
   private static Service release(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = revise(tx, service, spec).withoutUpdateStatus().withAbandonedVersion(0);
@@ -146,8 +147,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Promotes a held release, so that it replaces the old tasks as soon as its jobs have completed
-   * and its canaries are ready.
+   * Approves an update that is waiting to replace tasks (a held release). The update replaces the
+   * old tasks as soon as its jobs have completed and its canaries are ready.
    *
    * @throws ConflictException if no release is held, or the held release has failed
    */
@@ -157,7 +158,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Aborts a held release, and restores the stable spec.
+   * Aborts a spec change that is still waiting for jobs, canaries or approval (a held release), and
+   * restores the spec that ran before it.
    *
    * @throws ConflictException if no release is held, or the held release is the service's first
    */
@@ -210,7 +212,10 @@ public final class ServiceWrites {
         && (status.state() == State.PAUSED || status.state() == State.ROLLBACK_PAUSED);
   }
 
-  /** Checks whether a service has an update or rollback that is in progress, paused or held. */
+  /**
+   * Checks whether a service has an update or rollback that is in progress, is paused, or is
+   * waiting for jobs, canaries or approval.
+   */
   static boolean isRollingOut(Service service) {
     UpdateStatus status = service.updateStatus();
     return isPaused(service)
@@ -247,8 +252,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether a terminated task of the new spec must not be replaced until the paused roll-out
-   * resumes, as the policy {@code WhilePaused.HOLD} requires.
+   * Checks whether a terminated task of the new spec must stay unreplaced because the roll-out is
+   * paused. The policy {@code WhilePaused.HOLD} requires this until the roll-out resumes.
    */
   static boolean holds(Transaction tx, Service service, Task task) {
     return service.hold() == null
@@ -320,10 +325,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether a failed update can be rolled back automatically. This requires a previous
-   * release that is not known to be unable to start, for example because its image is missing. It
-   * is also false if the current release has completed its roll-out before, and fails only on nodes
-   * that were updated later.
+   * Checks whether a failed update can be rolled back automatically.
+   *
+   * <p>This requires a previous spec that is not known to be unable to start, as it would be if its
+   * image were missing. The result is also false if the current spec has been rolled out completely
+   * before, and fails only on nodes that were updated later.
    */
   static boolean hasGoodRelease(Transaction tx, Service service) {
     List<Task> tasks =
@@ -415,7 +421,8 @@ public final class ServiceWrites {
     if (service.previousSpec() == null) {
       return true;
     }
-    // Either no task had to be replaced, or the updater has not processed the change yet.
+    // Checks the tasks if there is no update status. Either no task had to be replaced, or the
+    // updater has not processed the change yet.
     if (status == null) {
       return tx.tasksOf(service.id()).stream()
           .filter(task -> !service.spec().mode().isJob() || !task.state().isTerminal())
@@ -441,8 +448,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns the last spec version of each of the most recent releases before {@code next}. These
-   * versions are retained, so that repeated scaling does not evict releases from the history.
+   * Returns the last spec version of each of the service's most recent releases before {@code
+   * next}. A release is a spec change that replaces tasks. These versions are retained, so that
+   * repeated scaling does not evict earlier releases from the service's spec history.
    */
   private static List<Long> lastOfReleases(Service service, ServiceSpec next, int most) {
     List<Long> versions = new ArrayList<>();
@@ -490,8 +498,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns the spec of the last working release. Changes of the mode and labels that were made
-   * during the failed roll-out, such as scaling, are preserved.
+   * Returns the last spec of the service that is known to work. Changes of the mode and labels that
+   * were made during the failed roll-out, such as scaling, are preserved.
    */
   private static ServiceSpec lastGood(Service service) {
     ServiceSpec good = kept(service, service.previousVersion());

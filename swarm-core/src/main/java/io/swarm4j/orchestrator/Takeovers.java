@@ -46,8 +46,8 @@ public final class Takeovers {
   private final PendingStarts starts;
 
   /**
-   * The prepared successors, by service, that are waiting for their dependencies or until their
-   * service allows another task to be missing.
+   * The replacement tasks, by service, that are prepared but have not taken over yet. Each waits
+   * for its dependencies, or until its service allows another task to be unavailable.
    */
   private final Map<ServiceId, Set<TaskId>> prepared = new LinkedHashMap<>();
 
@@ -135,8 +135,8 @@ public final class Takeovers {
   }
 
   /**
-   * Checks whether a task was created to take over, and its slot has another task that should be
-   * running.
+   * Checks whether a task was created to take over from a running task, and another task of its
+   * slot should still be running.
    */
   static boolean isOneOfSeveral(State state, Task next) {
     return next.takeover() != null
@@ -200,7 +200,10 @@ public final class Takeovers {
     earlier.forEach(task -> end(tx, task, takeover));
   }
 
-  /** Orders a task to stop, and records the cause of the takeover as the reason. */
+  /**
+   * Orders a task to stop because another task replaces it, and records the cause of that
+   * replacement as the task's reason.
+   */
   static void end(Transaction tx, Task task, Takeover takeover) {
     TaskWrites.shutDown(tx, task, reason(takeover), error(takeover));
   }

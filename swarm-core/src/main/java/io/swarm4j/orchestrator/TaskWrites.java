@@ -59,7 +59,7 @@ final class TaskWrites {
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
     if (unmet != null && TaskWaits.isRefused(task)) {
-      return task; // The start is retried once the task has a node.
+      return task; // Leaves the task unchanged. Its start is retried once the task has a node.
     } else if (unmet != null) {
       return tx.put(
           task.withStatus(

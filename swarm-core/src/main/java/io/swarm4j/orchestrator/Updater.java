@@ -166,8 +166,9 @@ public final class Updater implements Reconciler {
 
   /**
    * Checks whether a service's affinity rules or labels have changed, which can unblock a roll-out.
-   * An anti-affinity rule also keeps other services off the service's nodes, and a label determines
-   * whether its tasks must stay with their volume data.
+   * Affinity rules matter because an anti-affinity rule also keeps other services off the service's
+   * nodes. Labels matter because one of them determines whether the service's tasks must stay with
+   * their volume data.
    */
   private static boolean hasOtherRules(Service before, Service after) {
     Placement old = before.spec().task().placement();
@@ -309,9 +310,10 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Returns the slots whose tasks must be replaced, in order. If this continues an unfinished
-   * roll-out of an earlier leader or spec, the slots whose new task is not running yet come first,
-   * so that they count against the parallelism.
+   * Returns the slots whose tasks must be replaced, in order.
+   *
+   * <p>An earlier leader or spec may have left a roll-out unfinished. In that case, the slots whose
+   * new task is not running yet come first, so that they count against the update's parallelism.
    */
   private static List<SlotKey> openSlots(Transaction tx, Service service, boolean unfinished) {
     List<SlotKey> begun = new ArrayList<>();
@@ -428,7 +430,8 @@ public final class Updater implements Reconciler {
   private static void fail(
       Transaction tx, ServiceId id, UpdatePolicy policy, boolean rollback, String cause) {
     Service service = tx.service(id);
-    // A hold means that a newer release has arrived in this transaction.
+    // Ignores the failure if the service is gone, or if a newer spec that waits for jobs, canaries
+    // or approval has arrived in this transaction.
     if (service == null || service.hold() != null) {
       return;
     }

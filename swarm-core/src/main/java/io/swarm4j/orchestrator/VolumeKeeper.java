@@ -162,8 +162,8 @@ final class VolumeKeeper implements Reconciler {
   }
 
   /**
-   * Checks whether the node to which a task is bound rejects the task, and the binding is not due
-   * to an in-place update or a rebalancing.
+   * Checks whether a task is bound to a node that cannot take it. Returns false if the binding is
+   * due to an in-place update or a rebalancing.
    */
   private static boolean waitsInVain(State state, Task task) {
     Takeover takeover = task.takeover();

@@ -77,7 +77,9 @@ public record Trust(List<X509Certificate> roots) {
     roots.forEach(root -> anchors.add(new TrustAnchor(root, null)));
     try {
       PKIXParameters rules = new PKIXParameters(anchors);
-      rules.setRevocationEnabled(false); // Revoked nodes are recorded in the swarm's state instead.
+      // Disables revocation checks, because revoked nodes are recorded in the swarm's state
+      // instead.
+      rules.setRevocationEnabled(false);
       rules.setDate(Date.from(at));
       return rules;
     } catch (GeneralSecurityException unfit) {

@@ -41,9 +41,9 @@ final class Aftercare {
   }
 
   /**
-   * Applies a change to a service whose releases may be held. A held release needs its preceding
-   * jobs to complete and needs a promotion, so this method also gives the jobs a working image and
-   * promotes the release.
+   * Applies a change to a service's spec, and lets the change roll out even if the update policy
+   * makes it wait for jobs or approval. To that end, this method gives those jobs a working image
+   * and promotes the change.
    */
   private static Service release(Transaction tx, ServiceId id, UnaryOperator<ServiceSpec> change) {
     Service service = Objects.requireNonNull(tx.service(id));

@@ -40,7 +40,9 @@ final class CommittedItems {
     items.add(new Item(term, null));
   }
 
-  /** Discards all items and makes the given state the snapshot from which replicas continue. */
+  /**
+   * Discards all log entries, and makes the given state the snapshot from which replicas continue.
+   */
   void restore(View state, long term) {
     first = end();
     nextFirst = first;

@@ -22,17 +22,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of declared workers (singletons, shards and scheduled jobs) against the
- * tasks that actually run in a simulated cluster. Each slot must have one holder at a time, with
- * increasing fencing tokens. No slot may stay empty for long, and each scheduled run must happen
- * exactly once.
+ * Checks the guarantees of declared workers (the singletons, shards and scheduled jobs that an
+ * application declares in code) against the tasks that actually run in a simulated cluster. Each
+ * slot must have one active task at a time, with increasing fencing tokens. No slot may stay empty
+ * for long, and each scheduled run must happen exactly once.
  */
 final class DeclaredWorkerInvariants {
   private static final String ONE_HOLDER = "a resource never sees two holders at work";
   private static final String EACH_RUN_ONCE = "no scheduled run is lost or doubled";
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long a member that resumes from a pause may take to notice that its lease has expired. */
+  /**
+   * How long a node that resumes from a pause may take to notice that its lease for running a
+   * singleton, shard or job has expired.
+   */
   private static final Duration NOTICE = Duration.ofMillis(500);
 
   /** The time after the last fault by which a swarm with a leader must have filled all slots. */
@@ -114,7 +117,7 @@ final class DeclaredWorkerInvariants {
 
   /**
    * Checks a task that is starting. Its fencing token must not be lower than the previous token of
-   * its slot, and no other holder of the slot may be active.
+   * its slot, and no other task of the slot may be active.
    */
   void starting(String machine, TaskId task) {
     Holder holder = holders.get(task);

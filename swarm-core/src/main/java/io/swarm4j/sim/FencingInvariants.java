@@ -57,7 +57,7 @@ final class FencingInvariants {
 
   /**
    * Forgets the tasks of a machine that an operator has removed by force, because a forced removal
-   * waives the fencing guarantee.
+   * waives the guarantee that two tasks of a slot never overlap.
    */
   void forced(String machine) {
     holders.values().forEach(all -> all.removeIf(holder -> holder.machine().equals(machine)));

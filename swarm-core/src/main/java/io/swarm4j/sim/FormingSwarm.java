@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A model of a swarm that a simulated member has founded but that holds no data yet. It tracks only
  * the voters and their leader. Several such swarms may exist at once, and the first one that is
- * completely formed continues on the real engine.
+ * completely formed continues with the production manager code.
  */
 final class FormingSwarm {
   final String id;

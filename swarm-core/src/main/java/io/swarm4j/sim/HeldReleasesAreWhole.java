@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldReleasesAreWhole implements Invariant {
   /**
-   * The label that marks a job which only releases start. Users never run such a job by hand, so
-   * every run must belong to a release.
+   * The label that marks a job which runs only as a prerequisite of a service's update. Users never
+   * run such a job by hand, so every run must belong to an update.
    */
   static final String RELEASES_ONLY = "run-by-releases-only";
 
-  /** The jobs that a release is currently allowed to run once more. */
+  /** The jobs that may currently run once more, because a service's update is waiting for them. */
   private final Set<ServiceId> due = new HashSet<>();
 
   /** The number of the last completed run of each job that has the label {@link #RELEASES_ONLY}. */
@@ -169,7 +169,10 @@ final class HeldReleasesAreWhole implements Invariant {
     }
   }
 
-  /** Checks that no task runs a held release outside its canary slots. */
+  /**
+   * Checks that only canary tasks run a new spec that is still waiting for jobs, canaries or
+   * approval.
+   */
   @Override
   public void check(State state, Consumer<String> breach) {
     for (Service service : state.services()) {

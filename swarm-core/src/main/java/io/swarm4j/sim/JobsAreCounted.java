@@ -92,7 +92,9 @@ final class JobsAreCounted implements Invariant {
     for (Task task : state.tasksOf(service.id())) {
       JobRun run = status.run(task.iteration());
       if (run == null) {
-        continue; // The task's run is no longer kept, or the service was not yet a job.
+        // Skips the task, because its run is no longer kept, or it dates from before the service
+        // became a job.
+        continue;
       }
       if (!run.isActive() && task.isDesiredAlive() && !task.state().isTerminal()) {
         breach.accept(

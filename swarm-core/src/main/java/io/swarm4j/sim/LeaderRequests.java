@@ -41,7 +41,7 @@ final class LeaderRequests {
   }
 
   /**
-   * Submits a user's request to the leader, or to the next running manager if {@link
+   * Submits a user's request to the leader, or to the next running manager in turn if {@link
    * #useAllManagers} was called.
    */
   <T> CompletionStage<T> ofUser(Function<Transaction, T> request) {

@@ -306,7 +306,9 @@ final class MachinePower {
       if (roles.isManager(machine)) {
         startManager(machine);
       } else {
-        machine.role = NodeRole.WORKER; // The machine may have lost its vote while it was down.
+        // Starts the machine as a worker node, because it may have been removed from the Raft group
+        // while it was down.
+        machine.role = NodeRole.WORKER;
       }
       startNode(machine);
     }

@@ -76,8 +76,10 @@ final class QuotasAreKept implements Invariant {
 
   /**
    * Returns the tasks of a scope that are waiting for quota although they would fit, even without
-   * the extra allowance for updates. Returns an empty list if a task terminated in the last commit,
-   * because that task's share is reserved for its successor until the next commit.
+   * the extra quota that updates get.
+   *
+   * <p>Returns an empty list if a task terminated in the last commit. The quota that such a task
+   * used is reserved for its replacement until the next commit.
    */
   static List<Task> waitingNeedlessly(State state, String scope) {
     if (state.in(scope).tasks().stream()

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a rollback returns only to the service's first spec or to a release that was rolled
- * out completely.
+ * Checks that a rollback returns only to the service's first spec or to a spec that was rolled out
+ * completely.
  */
 final class RollbacksLeadToWhatWorked implements Invariant {
   private final Map<ServiceId, Set<Object>> worked = new HashMap<>();
@@ -49,14 +49,15 @@ final class RollbacksLeadToWhatWorked implements Invariant {
     if (!isOpen(before)) {
       good.add(release(before.spec()));
     }
-    // The stable release of a hold counts as working, even if it was promoted and still has tasks
-    // left to replace.
+    // While an update waits for jobs, canaries or approval, counts the spec before it as working,
+    // even if that spec still has tasks left to replace.
     if (after.hold() != null) {
       good.add(release(after.stable().spec()));
     }
     if (before.specVersion() != after.specVersion()
         && after.previousVersion() == 0
-        // A new service whose first release is held has nothing that worked.
+        // Exempts a new service whose first spec is still waiting for jobs, because no spec of that
+        // service has worked yet.
         && !(before.hold() != null && before.hold().stableVersion() == 0)
         && !good.contains(release(after.spec()))) {
       breach.accept(

@@ -45,8 +45,8 @@ final class ScalingDownSparesTheHealthy implements Invariant {
 
   /**
    * Returns whether the task's service had canary slots before the commit. Such a service is exempt
-   * from the check, because canaries come and go with their release and replace a limited number of
-   * tasks.
+   * from the check of which tasks a scale-down removes, because canaries come and go with their
+   * update and replace a limited number of tasks.
    */
   private static boolean isOfHeldRelease(Commit commit, Task task) {
     Service before = commit.before().service(task.serviceId());

@@ -142,7 +142,7 @@ public final class Scenarios {
     return SimulatedImage.builder().ignoresStop(true).build();
   }
 
-  /** Returns a scenario in which workers lose power and return during rolling updates. */
+  /** Returns a scenario in which worker nodes lose power and return during rolling updates. */
   public static Scenario updateUnderNodeLoss() {
     return new Scenario(
         "update-node-loss",
@@ -228,8 +228,8 @@ public final class Scenarios {
   }
 
   /**
-   * Returns a scenario in which one worker repeatedly loses power, is killed or is disconnected,
-   * and then returns.
+   * Returns a scenario in which one worker node repeatedly loses power, is killed or is
+   * disconnected, and then returns.
    */
   public static Scenario flappingNode() {
     return new Scenario(
@@ -262,8 +262,8 @@ public final class Scenarios {
   }
 
   /**
-   * Returns a scenario in which most workers are lost at once, and the remaining nodes lack the
-   * capacity for all tasks.
+   * Returns a scenario in which most worker nodes are lost at once, and the remaining nodes lack
+   * the capacity for all tasks.
    */
   public static Scenario rescheduleStorm() {
     return new Scenario(
@@ -421,8 +421,8 @@ public final class Scenarios {
   }
 
   /**
-   * Returns a scenario in which releases wait for jobs, canaries and promotion while leaders and
-   * nodes are lost.
+   * Returns a scenario in which service updates wait for jobs, canaries and promotion while leaders
+   * and nodes are lost.
    */
   static Scenario releases() {
     return new Scenario(
@@ -464,8 +464,8 @@ public final class Scenarios {
   }
 
   /**
-   * Returns a scenario with slow starts, crash loops and halted workers, which can make a service
-   * appear converged too early.
+   * Returns a scenario with slow starts, crash loops and halted worker nodes, which can make a
+   * service appear converged too early.
    */
   public static Scenario convergence() {
     return new Scenario(

@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  */
 record SettledService(State state, Service service, Instant now, Consumer<String> problem) {
   /**
-   * How long a run of a scheduled job may be active before it is reported. A scheduled job can have
-   * a run in progress at any time.
+   * How long a run of a scheduled job may be active before the job is reported as not settled. An
+   * active run alone is no problem, because a scheduled job can have one at any time.
    */
   private static final Duration TIME_OF_RUN = Duration.ofMinutes(10);
 
@@ -115,9 +115,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether the roll-out reports that it is waiting and has good reason to. That is the
-   * case if no node can take the successor of any outdated task, or if a live task is blocked
-   * indefinitely.
+   * Returns whether the roll-out reports that it is waiting, and the wait is justified. It is
+   * justified if no node can take the replacement of any outdated task, or if a task that should be
+   * running is blocked indefinitely.
    */
   private boolean waitsForRoom(@Nullable UpdateStatus status) {
     return status != null
@@ -141,8 +141,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether a prepared task leaves its predecessor running because a service that it
-   * depends on is not available.
+   * Returns whether a replacement task that is prepared but not started lets the old task keep
+   * running, because a service that the replacement depends on is not available.
    */
   private boolean sparesItsPredecessor(Task task) {
     return task.state() == TaskState.READY
@@ -177,7 +177,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
           report("has task " + task.id() + ", which is " + task.status());
         }
       } else if (isUpToDate(task)) {
-        // While a release is held, the tasks outside the canary slots keep their versions.
+        // Checks the versions of the task's secrets and configs. While an update waits for jobs,
+        // canaries or approval, only canaries are checked, because the other tasks keep their old
+        // versions.
         if (service.hold() == null || service.isCanary(task)) {
           checkPayloads(task);
         }
@@ -246,7 +248,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       }
     }
     if (hold != null && hold.stableVersion() == 0 && filled.isEmpty()) {
-      return; // The service is new, and its first tasks wait for a job.
+      // Skips the check of the task count, because the service is new and its first tasks wait for
+      // a job.
+      return;
     }
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       if (filled.size() != replicated.replicas()) {
@@ -282,7 +286,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     Task last = Takeovers.last(tasks);
     return last.desiredState() == TaskState.SHUTDOWN
         && endedByItself(last)
-        // A task that exited under another release says nothing about the current one.
+        // Ignores a task that exited under an outdated spec, because the current spec may still
+        // work.
         && isUpToDate(last);
   }
 

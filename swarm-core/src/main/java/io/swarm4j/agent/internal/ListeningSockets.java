@@ -69,7 +69,8 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // The table does not exist on other operating systems, or without IPv6.
+        // Skips this socket table of the kernel. It does not exist on other operating systems, or
+        // without IPv6.
       }
     }
     return filled ? Optional.of(false) : Optional.empty();
@@ -140,7 +141,8 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // The table does not exist on other operating systems, or without IPv6.
+        // Skips this socket table of the kernel. It does not exist on other operating systems, or
+        // without IPv6.
       }
     }
     localPorts.values().removeIf(listening::contains);

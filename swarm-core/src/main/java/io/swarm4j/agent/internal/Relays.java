@@ -28,10 +28,12 @@ public interface Relays {
   void covers(TaskId task);
 
   /**
-   * Declares that a task's traffic passes no relay, but that its runtime knows where it can go.
+   * Declares that a task's traffic does not pass through fault-injecting relays, but that its
+   * runtime knows the possible destinations of that traffic.
    *
-   * @param destinations those that the task was given or is connected to, with port 0 for any, each
-   *     with the reason why it counts; blocks while the task runs
+   * @param destinations supplies the addresses that the task was given or is connected to, each
+   *     with the reason why it is listed. Port 0 stands for any port. The supplier blocks while the
+   *     task runs
    */
   void calls(TaskId task, Supplier<Map<InetSocketAddress, String>> destinations);
 
@@ -43,8 +45,8 @@ public interface Relays {
   void hasDisk(TaskId task, Consumer<Boolean> eraseAtEnd);
 
   /**
-   * Notes that code in this JVM has got the bare address of a peer. Unless it asks for relays, too,
-   * its traffic passes none.
+   * Records that code in this JVM has resolved the direct address of a peer. Unless that code also
+   * requests relays, its traffic bypasses them, so injected network faults do not affect it.
    */
   void resolved(TaskId task);
 

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 public record SoleProcess(Consumer<ToNode> receiver) implements Consumer<ToNode> {
 
   /**
-   * Returns a {@link Managers} that marks each of its connections as coming from a sole process.
-   * {@code direct} must lead to a dispatcher in this JVM.
+   * Returns a {@link Managers} that marks each of its connections as coming from the only process
+   * that can run the node. {@code direct} must lead to a dispatcher in this JVM.
    */
   public static Managers over(Managers direct) {
     return (receiver, closed) -> direct.connect(new SoleProcess(receiver), closed);

@@ -82,7 +82,8 @@ public final class TaskConnection {
       socket.shutdownOutput();
       return 0;
     } catch (IOException closedByTask) {
-      // The task has closed the connection. The data that it sent before is still delivered.
+      // Stops sending, because the task has closed the connection. The data that the task sent
+      // before is still delivered.
       return 1;
     }
   }
@@ -104,7 +105,7 @@ public final class TaskConnection {
     try {
       socket.close();
     } catch (IOException broken) {
-      // The socket is closed despite the error.
+      // Ignores the error, because the socket is closed anyway.
     }
   }
 }

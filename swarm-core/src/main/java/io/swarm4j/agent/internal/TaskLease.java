@@ -16,7 +16,10 @@ public final class TaskLease {
   private final Loop clock;
   private MonotonicTime deadline;
 
-  /** Implemented by containers whose task code can check whether its lease is still held. */
+  /**
+   * Implemented by containers whose task code can check whether the task's lease, its time-limited
+   * permission to run, is still valid.
+   */
   public interface Holder {
     /** Passes the lease to the container of a fenced task before the container starts. */
     void runUnder(TaskLease lease);

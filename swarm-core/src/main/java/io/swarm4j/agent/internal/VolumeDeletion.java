@@ -13,14 +13,17 @@ import org.jspecify.annotations.Nullable;
  *     later order for the same name
  */
 public record VolumeDeletion(@Nullable ScopeId scope, String volume, long revision) {
-  /** Parses an order from the format of {@link #text}. */
+  /** Parses a request to delete a volume from the string that {@link #text} returns. */
   public static VolumeDeletion parse(String text) {
     String[] parts = text.split("/", 3);
     return new VolumeDeletion(
         parts[1].isEmpty() ? null : ScopeId.parse(parts[1]), parts[2], Long.parseLong(parts[0]));
   }
 
-  /** Returns the order in its wire format, {@code <revision>/<scope id>/<volume>}. */
+  /**
+   * Returns this request to delete a volume in its wire format, {@code <revision>/<scope
+   * id>/<volume>}.
+   */
   public String text() {
     return revision + "/" + (scope == null ? "" : scope.toString()) + "/" + volume;
   }

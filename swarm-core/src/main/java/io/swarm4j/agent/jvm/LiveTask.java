@@ -233,8 +233,8 @@ final class LiveTask implements JvmTask {
 
   private void wakeMain() {
     synchronized (lock) {
-      // The lock ensures that the main thread is either already waiting in awaitStop or has not
-      // entered it yet.
+      // Interrupts the main thread unless it is waiting in awaitStop. The lock ensures that it is
+      // either already waiting there or has not entered that method yet.
       if (!awaitsStop && main != null) {
         main.interrupt();
       }

@@ -195,8 +195,9 @@ final class TaskThreads {
 
   /**
    * The thread group of one task. The group is never destroyed, because a thread factory that
-   * outlives the task may still use it. Java 17 never collects such a group, so the group refers to
-   * its task only if the task has been abandoned.
+   * outlives the task may still use it. Java 17 never garbage-collects such a group. To avoid a
+   * leak, the group refers to its task only if the task has been abandoned with threads still
+   * running.
    */
   private static final class Group extends ThreadGroup {
     private volatile @Nullable Remnant remnant;

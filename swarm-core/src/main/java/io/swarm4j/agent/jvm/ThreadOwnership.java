@@ -40,8 +40,9 @@ final class ThreadOwnership {
   private final boolean fenced;
 
   /**
-   * Creates the rules for one task. A class counts as the task's code if the first two segments of
-   * its package, such as {@code com.acme}, match those of one of the {@code entryPoints}.
+   * Creates the rules that decide which threads belong to one task. A class counts as the task's
+   * code if the first two segments of its package, such as {@code com.acme}, match those of one of
+   * the {@code entryPoints}.
    */
   ThreadOwnership(Collection<?> entryPoints, boolean fenced) {
     this.fenced = fenced;
@@ -76,7 +77,9 @@ final class ThreadOwnership {
     }
     Thread.State state = thread.getState();
     if (has(stack, DELAYS, "take") || waitsInTimer(stack)) {
-      return state != Thread.State.WAITING; // A timed wait means that work is scheduled.
+      // An idle timer or scheduled executor waits without a timeout. A timed wait counts as busy,
+      // because it means that work is scheduled.
+      return state != Thread.State.WAITING;
     }
     return state != Thread.State.TERMINATED && !has(stack, POOL, "getTask");
   }

@@ -56,8 +56,8 @@ public sealed interface TaskRequest {
   record Connect(TaskId task, int port, Duration drain) implements TaskRequest {}
 
   /**
-   * Carries a request for resource usage. It concerns many tasks, so {@link #task} throws an
-   * exception.
+   * A request about the resource usage of tasks. Because the request is not about a single task,
+   * {@link #task} throws an exception.
    */
   @SinceLevel(3)
   record Meter(UsageRequest request) implements TaskRequest {

@@ -30,7 +30,9 @@ public sealed interface ToNode {
       @Nullable Duration failover,
       @Nullable Duration unconfirmed)
       implements ToNode {
-    /** Creates the confirmation for a swarm without a failover time. */
+    /**
+     * Creates the confirmation of a registration for a swarm that has no failover time configured.
+     */
     public Registered(long session, Duration heartbeat, long term) {
       this(session, heartbeat, term, null, null);
     }

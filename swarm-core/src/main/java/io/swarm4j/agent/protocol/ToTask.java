@@ -19,7 +19,9 @@ public sealed interface ToTask {
    */
   int FIRST_INPUT_CREDIT = 64 * 1024;
 
-  /** Opens a stream for a request, and grants the node its initial credit for output. */
+  /**
+   * Opens a stream for a request, and grants the node its initial flow-control credit for output.
+   */
   record Open(TaskRequest request, long credit) implements ToTask {}
 
   /** Allows the node to send the given number of additional output bytes. */

@@ -45,8 +45,9 @@ final class AppliedRequestIds {
   }
 
   /**
-   * Returns whether the log has delivered every commit after {@code base} up to {@code revision},
-   * so that no snapshot has hidden a request's number.
+   * Returns whether this manager has received every commit after {@code base} up to {@code
+   * revision} from the log. If it received a snapshot instead, it may have missed the id of an
+   * applied request.
    */
   boolean sawEveryCommit(long base, long revision) {
     return revision == base || (newest == revision && contiguousAfter <= base);

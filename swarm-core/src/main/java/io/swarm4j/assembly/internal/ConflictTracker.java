@@ -56,8 +56,8 @@ final class ConflictTracker {
   private long groupsUnknownUntil = Long.MAX_VALUE;
 
   /**
-   * The revision of the last reset. An area without an entry is assumed to have changed at this
-   * revision.
+   * The revision at which this tracker was last reset. A part of the state without a recorded
+   * change is assumed to have changed at this revision.
    */
   private long unknownUntil = Long.MAX_VALUE;
 

@@ -5,8 +5,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * Notifies the agent on a manager's node when a new leader is elected. The local manager learns of
- * the election before the agent does, and in a swarm with a failover time the agent must register
+ * Notifies the agent on a manager's node when a new leader is elected, because the local manager
+ * learns of the election before the agent does. This matters if the swarm has a failover time (a
+ * configured limit on how long work may take to move off a lost node). The agent must then register
  * with the new leader before its lease expires.
  *
  * @param agent receives the term of the new leader

@@ -26,27 +26,31 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's optimistic concurrency check for forwarded writes: commits what a request did on a
- * follower if it would do the same here.
+ * Implements the leader's optimistic concurrency check for writes that followers forward. A request
+ * runs on a follower's copy of the state, and the leader commits its changes only if the request
+ * would have made the same changes on the leader.
  *
- * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
- * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
- * re-specified since in its scope ({@link ConflictTracker}): progress of tasks, nodes and roll-outs
- * does not matter. Else a change of one object is judged on the newest state (readmission), so that
- * a client that writes through this manager without pause does not keep others from it. That is so
- * unless something has changed that the request may have left unwritten only because it was stale,
- * such as another service of its stack. With any other request, or if that judgement is no, the
- * other manager catches up and runs the request again.
+ * <p>The objects that the request writes must still be as the request saw them. The other objects
+ * that it has read are assumed to be unchanged if, apart from tasks, nothing in its scope has since
+ * been created, deleted or given a new spec (see {@link ConflictTracker}). The progress of tasks,
+ * nodes and roll-outs does not matter.
  *
- * <p>A transaction of a user states what it has read, and just that is checked. So records do not
- * count as specified, and transactions that are independent of each other do not conflict.
+ * <p>If something has changed, a write of a single object is validated again on the newest state,
+ * which is called readmission. A client that constantly writes through this manager therefore does
+ * not starve other clients. Readmission is not used if the request may have left a changed object
+ * unwritten only because its state was stale, such as another service of its stack. In all other
+ * cases, or if the validation fails, the follower catches up and runs the request again.
  *
- * <p>The store records every query that a request makes on the follower. The write carries them as
- * {@link ValidatedRead}s, and is refused if one of them has another answer here. That covers what
- * no API method states, such as the owner of an object and the dependents of a removed record.
+ * <p>An application's transaction declares what it has read, and only that is checked. Changes of
+ * records therefore do not count as changes of specs, and independent transactions do not conflict.
  *
- * <p>A request that arrives again, because its answer was lost or late, gets the same answer. On
- * the leader's loop only.
+ * <p>The store also records every query that a request makes on the follower. The write carries
+ * these queries as {@link ValidatedRead}s, and is refused if any of them has a different answer on
+ * the leader. This covers reads that no API method declares, such as the owner of an object and the
+ * dependents of a removed record.
+ *
+ * <p>A request that arrives again, because its response was lost or late, gets the same response.
+ * This class is confined to the leader's loop.
  */
 final class ForwardedWrites implements Reconciler {
   /** Tracks changes of user-specified data, such as the spec of a service or node. */
@@ -84,7 +88,9 @@ final class ForwardedWrites implements Reconciler {
     }
     List<Premise> premises = request.premises();
     if (refused.contains(request.number())
-        || RequestReceipts.horizon(tx) > request.base() // It may repeat a write without a receipt.
+        // Refuses a write that is older than the retained receipts (the stored records of applied
+        // requests), because it may have been applied already.
+        || RequestReceipts.horizon(tx) > request.base()
         || !writesWhatItRead(tx, request)
         || !ValidatedRead.hold(request.reads(), (StoreTransaction) tx)
         || overlooksRuns(tx, request)
@@ -108,11 +114,15 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Returns the revision that contains an earlier copy of the write, or null if none is known.
+   * Returns the revision at which an earlier copy of a resent write was committed, or null if none
+   * is known.
    *
-   * <p>A write with its own receipt needs no answer here: the stored receipt makes the copy stale,
-   * and the sender finds the receipt when it runs the request again. The recent numbers save the
-   * sender that detour, and are all that a swarm without receipts has.
+   * <p>The method first looks for the write's receipt, the stored record that it was applied, and
+   * then among the ids of recently applied requests. A swarm without receipts has only those ids.
+   *
+   * <p>A write that contains its own receipt needs no result here. The stored receipt makes the
+   * copy stale, and the sender finds the receipt when it runs the request again. The recent ids
+   * save the sender that detour.
    */
   private @Nullable Long committedRevision(
       Transaction tx, Write request, @Nullable StoredRecord receipt) {
@@ -133,9 +143,12 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Applies a user transaction if all its premises still hold, and returns whether it was applied.
-   * The transaction cannot be applied twice, because its writes include a receipt for its request
-   * id. Its scopes need no separate check, because they are among the premises.
+   * Applies an application's transaction if everything that it has read (its premises) is
+   * unchanged, and returns whether it was applied.
+   *
+   * <p>The transaction cannot be applied twice, because it also writes a receipt, which records
+   * that its request id was applied. Its scopes need no separate check, because they are among the
+   * premises.
    */
   private boolean applyTransaction(StoreTransaction tx, Write request, List<Premise> premises) {
     if (!Premise.hold(premises, tx)) {
@@ -145,10 +158,13 @@ final class ForwardedWrites implements Reconciler {
     boolean ofRecords = request.changes().puts().stream().allMatch(StoredRecord.class::isInstance);
     boolean sameSpecs = !ofRecords && specified.noneSince(request, tx);
     StoreTransaction.Savepoint before = tx.savepoint();
-    request.changes().deletes().forEach(tx::delete); // A user transaction deletes only records.
+    // Applies the deletions without further checks. An application's transaction can delete only
+    // records.
+    request.changes().deletes().forEach(tx::delete);
     for (StoreObject made : request.changes().puts()) {
       if (made instanceof StoredRecord && isCreatedAgain(tx.object(made.id()), made)) {
-        tx.delete(made.id()); // Otherwise the new record would inherit the old record's owner.
+        // Deletes the old record first, because the new record would otherwise inherit its owner.
+        tx.delete(made.id());
       }
       boolean judged = sameState || (sameSpecs && !(made instanceof StoredRecord));
       if (!judged && !readmission.test(tx, made)) {

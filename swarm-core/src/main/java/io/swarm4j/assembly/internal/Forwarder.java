@@ -38,22 +38,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits requests on any manager: the leader runs them itself, a follower runs them on its copy of
- * the state and has the leader commit what they did.
+ * Submits requests that change the swarm's state, on any manager. The leader runs a request itself.
+ * A follower runs the request on its own copy of the state, and sends the resulting changes to the
+ * leader to commit.
  *
- * <p>A request that writes is confirmed by its commit. One that writes nothing, because it finds
- * what it wants or is refused, is a read, and is confirmed as one: its result counts only after the
- * read barrier, on a follower that lags as on a leader that was replaced without knowing it.
+ * <p>A request that writes is confirmed by its commit. A request that writes nothing, because there
+ * is nothing to change or it is rejected, is treated as a read. Its result counts only after the
+ * read barrier has shown that this manager's state is current. That protects against both a lagging
+ * follower and a leader that was replaced without knowing it.
  *
- * <p>A request whose write was refused runs again. A refusal does not prove that an earlier copy of
- * the write has not committed, so each further run first rules that out: by the log if this manager
- * has seen every entry since, and otherwise by the {@linkplain RequestReceipts receipts}.
+ * <p>If the leader refuses a write, the request runs again. A refusal does not prove that an
+ * earlier copy of the write has not committed, so each retry first rules that out. It checks the
+ * log if this manager has seen every entry since, and otherwise the {@linkplain RequestReceipts
+ * receipts}, which are the stored records of applied requests.
  */
 public final class Forwarder implements AutoCloseable {
   /** The interval at which a waiting request checks whether the local replica has caught up. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-  /** A request with more reads passes the read barrier instead of sending them all. */
+  /**
+   * The maximum number of recorded reads that a follower sends to the leader for validation. A
+   * request with more reads first catches up with the leader (passes the read barrier) instead of
+   * sending them all.
+   */
   private static final int MAX_READS = 10_000;
 
   private final Manager manager;
@@ -147,7 +154,10 @@ public final class Forwarder implements AutoCloseable {
      */
     private boolean current;
 
-    /** Whether this manager has the state on which a leader refused one of the request's writes. */
+    /**
+     * Whether this manager has caught up with the state that the leader had when it refused one of
+     * this request's writes.
+     */
     private boolean caughtUpWithRefusal;
 
     private CompletableFuture<?> call = CompletableFuture.completedFuture(null);
@@ -247,7 +257,7 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
-    /** Runs the request, unless one of its earlier writes has committed or may have. */
+    /** Runs the request, unless an earlier attempt of it has committed or may have committed. */
     private T runOnce(Transaction tx) {
       for (Sent<T> earlier : sent) {
         Write write = earlier.write();
@@ -298,7 +308,8 @@ public final class Forwarder implements AutoCloseable {
       try {
         value = reads.record(tx, () -> runOnce(tx));
         changes = tx.netChanges();
-        EntrySize.check(changes); // The leader could not receive a larger entry.
+        // Rejects a log entry that is too large for the leader to receive.
+        EntrySize.check(changes);
       } catch (RuntimeException | Error refused) {
         confirmRead(() -> fail(refused), this::run);
         return;
@@ -321,8 +332,9 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Completes a request that wrote nothing. Runs {@code answer} immediately if the request has
-     * already passed the read barrier. Otherwise waits for the barrier and then runs {@code
+     * Completes a request that wrote nothing, once it is certain that the request has read a
+     * current state. Runs {@code answer} immediately if the request has already passed the read
+     * barrier, which establishes that. Otherwise waits for the barrier and then runs {@code
      * afterBarrier}.
      */
     private void confirmRead(Runnable answer, Runnable afterBarrier) {
@@ -370,8 +382,9 @@ public final class Forwarder implements AutoCloseable {
               whenAt(outcome.newest(), this::run, () -> fail(lagging()));
             } else {
               open.remove(this);
-              // The commit listener usually completes the result first. This is the fallback for a
-              // replica that lags, or that receives the write as part of a snapshot.
+              // Completes the result as a fallback, for a replica that lags or that receives the
+              // write as part of a snapshot. Usually the commit listener has completed the result
+              // first.
               Runnable answer = () -> result.complete(committedAt(value, write, revision));
               whenAt(revision, answer, answer);
             }
@@ -414,12 +427,16 @@ public final class Forwarder implements AutoCloseable {
   /**
    * A write that was sent to the leader.
    *
-   * @param value what the run that made the write returned
-   * @param getsReceipt whether every possible leader would store a receipt with the write
+   * @param value the value that the request returned when it made this write
+   * @param getsReceipt whether every possible leader would store a receipt with the write, which
+   *     records that the write was applied
    */
   private record Sent<T>(Write write, T value, boolean getsReceipt) {}
 
-  /** A request on the leader, and what its last run did. */
+  /**
+   * Wraps a request that runs on the leader, and records whether it wrote anything or threw an
+   * exception.
+   */
   private static final class ObservedRequest<T> implements Function<Transaction, T> {
     private final Function<Transaction, T> request;
 
@@ -508,7 +525,10 @@ public final class Forwarder implements AutoCloseable {
     return new Write(base.revision(), entry, versions, number);
   }
 
-  /** Returns the result of a request as the given commit stored it, regardless of later changes. */
+  /**
+   * Returns the value that a request returned, in the form in which the given commit stored it.
+   * Later changes to the stored object are not included.
+   */
   @SuppressWarnings("unchecked") // An id always refers to objects of one type.
   private static <T> T asStored(T value, Write write, Commit commit) {
     StoreObject stored =

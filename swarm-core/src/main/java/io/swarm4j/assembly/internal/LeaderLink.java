@@ -52,8 +52,8 @@ public interface LeaderLink {
     }
 
     /**
-     * Returns a copy of this write with the premises of the request's result, or this write if the
-     * result declares no premises.
+     * Returns a copy of this write that lists what the request has read (its premises), as declared
+     * by the request's result. Returns this write if the result declares no premises.
      */
     Write stating(@Nullable Object result) {
       return result instanceof Premise.Stated stated
@@ -61,7 +61,10 @@ public interface LeaderLink {
           : this;
     }
 
-    /** Returns whether the request has written its own {@linkplain RequestReceipts receipt}. */
+    /**
+     * Returns whether the request has written its own {@linkplain RequestReceipts receipt}, the
+     * stored record that it was applied.
+     */
     boolean hasReceipt() {
       return changes.puts().stream().anyMatch(RequestReceipts::isReceipt);
     }

@@ -96,8 +96,8 @@ public final class ManagerAssembly implements AutoCloseable {
 
   /**
    * Inspects a message from the leader to this node's agent. If the message is a heartbeat
-   * response, synchronizes this manager's clock with the swarm time in it. May be called from any
-   * thread.
+   * response, synchronizes this manager's clock with the swarm-wide time that the response carries.
+   * May be called from any thread.
    */
   public void overhear(ToNode message) {
     if (loop instanceof SwarmClock clock && message instanceof ToNode.HeartbeatHeard answer) {
@@ -107,8 +107,8 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Returns why schedules wait, if this manager leads a swarm with schedules and the managers do
-   * not agree on the time. Any thread.
+   * Returns the reason why scheduled jobs are delayed, if this manager leads a swarm with scheduled
+   * jobs and the managers do not agree on the time. May be called from any thread.
    */
   public Optional<String> clockTrouble() {
     Optional<String> problem =
@@ -178,7 +178,7 @@ public final class ManagerAssembly implements AutoCloseable {
 
               @Override
               public void lost() {
-                // The callback runs only when leadership is gained.
+                // Does nothing, because the callback runs only when leadership is gained.
               }
             });
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that a user transaction has read. The transaction can be committed only while all its
- * premises are unchanged.
+ * Identifies an object or list that an application's transaction has read, together with the
+ * version that it saw. The transaction can be committed only while all its premises are unchanged.
  *
  * @param version the version of the object that was read, or 0 if the object did not exist; for a
  *     list of records, a hash of their ids and versions
@@ -76,8 +76,8 @@ public record Premise(Key key, long version) {
     }
 
     /**
-     * Returns a premise that records the version that this key's object or list has in {@code
-     * state}.
+     * Returns the current version in {@code state} of the object or list that this key identifies,
+     * as a {@link Premise} that can be checked again at commit time.
      */
     public Premise asIn(State state) {
       if (type != Type.LIST) {

@@ -19,10 +19,16 @@ import org.jspecify.annotations.Nullable;
  * rounds. This class is thread-safe, and completes the rounds on the manager's loop.
  */
 public final class ReadBarrier implements AutoCloseable {
-  /** How long a round is retried. This is long enough to elect a new leader on a busy machine. */
+  /**
+   * How long an attempt to catch up with the leader is retried. This is long enough to elect a new
+   * leader on a busy machine.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** The delay before a failed round is retried. The election of a leader cuts the delay short. */
+  /**
+   * The delay before a failed attempt to catch up with the leader is retried. The election of a
+   * leader cuts the delay short.
+   */
   private static final Duration RETRY = Duration.ofMillis(50);
 
   private final Manager manager;
@@ -85,7 +91,8 @@ public final class ReadBarrier implements AutoCloseable {
         .get()
         .whenComplete(
             (done, failure) ->
-                // The loop runs this after it has applied the commits that are already queued.
+                // Completes the attempt on the loop, which first applies the commits that are
+                // already queued.
                 manager.loop().execute(() -> answered(round, deadline, failure)));
   }
 
@@ -117,8 +124,8 @@ public final class ReadBarrier implements AutoCloseable {
   }
 
   /**
-   * Retries a failed round immediately, because a leader has been elected. Does nothing if no retry
-   * is scheduled. Must be called on the manager's loop.
+   * Retries a failed attempt to catch up with the leader immediately, because a leader has been
+   * elected. Does nothing if no retry is scheduled. Must be called on the manager's loop.
    */
   public void retry() {
     Runnable waiting = pausing;

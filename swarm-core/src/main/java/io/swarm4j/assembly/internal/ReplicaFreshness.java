@@ -13,13 +13,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a follower's requests back until its replica is known to have been current recently.
+ * Delays a follower's requests until its copy of the state is known to have been current recently.
  *
- * <p>A write from a replica that is older than the {@linkplain RequestReceipts horizon} has an
- * unknown outcome as soon as its answer is a refusal. That would hit the first write of a member
- * that was stopped, paused or cut off for some minutes. So such a member passes the read barrier
- * first, and sends nothing until then. A follower that writes regularly never waits here, because
- * each of its commits shows that its replica is current. On the manager's loop only.
+ * <p>The swarm keeps {@linkplain RequestReceipts receipts}, the records of applied requests, only
+ * for a limited time. If the leader refuses a write that is based on an older state, the follower
+ * cannot tell whether the write was applied before. This would affect the first write of a manager
+ * that was stopped, paused or cut off for some minutes. Such a manager therefore passes the read
+ * barrier before it sends anything.
+ *
+ * <p>A follower that writes regularly never waits here, because each of its commits shows that its
+ * state is current. This class is confined to the manager's loop.
  */
 final class ReplicaFreshness {
   private static final Duration MAX_AGE = RequestReceipts.WRITE_RETENTION.dividedBy(2);
@@ -28,7 +31,10 @@ final class ReplicaFreshness {
   private final Loop loop;
   private final Supplier<CompletionStage<Void>> barrier;
 
-  /** In the order of their arrival. */
+  /**
+   * The futures of the requests that are waiting for the replica to catch up, in the order of their
+   * arrival.
+   */
   private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
 
   private @Nullable MonotonicTime currentAt;
@@ -49,7 +55,10 @@ final class ReplicaFreshness {
     currentAt = currentAt == null || time.isAfter(currentAt) ? time : currentAt;
   }
 
-  /** Returns a future that completes once the replica is fresh, or fails after {@code limit}. */
+  /**
+   * Returns a future that completes once this follower has caught up with the leader, or fails if
+   * that takes longer than {@code limit}.
+   */
   CompletableFuture<@Nullable Void> await(Duration limit) {
     CompletableFuture<@Nullable Void> fresh = new CompletableFuture<>();
     waiting.add(fresh);

@@ -13,10 +13,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller and the deadline of one call of the API. It is captured on the caller's thread, and
- * every layer that retries the call's requests shares it.
+ * The caller and the deadline of one API call. The context is captured on the caller's thread, and
+ * is shared by every layer that retries the call's requests.
  *
- * @param actor on whose behalf; empty for the program itself
+ * @param actor the user on whose behalf the call is made, or an empty string for the application
+ *     itself
  * @param abandoned completes when the caller stops waiting; all contexts of one call share it
  */
 public record RequestContext(
@@ -52,9 +53,9 @@ public record RequestContext(
   }
 
   /**
-   * Ends the call because its caller was interrupted, has timed out or has cancelled it. No layer
-   * runs or sends a request of the call afterwards. A request that has already left this process
-   * can still take effect.
+   * Marks the API call as abandoned, because its caller was interrupted, has timed out or has
+   * cancelled it. None of the call's requests is run or sent afterwards. A request that has already
+   * left this process can still take effect.
    */
   public void abandon() {
     abandoned.complete(null);
@@ -75,7 +76,7 @@ public record RequestContext(
     }
   }
 
-  /** Fails {@code step} when the call is abandoned. */
+  /** Arranges for {@code step} to fail if the caller stops waiting for the API call. */
   void failWhenAbandoned(CompletableFuture<?> step) {
     var unused = abandoned.thenRun(() -> step.completeExceptionally(abandonment()));
   }
@@ -103,7 +104,9 @@ public record RequestContext(
     return left.compareTo(MIN_WAIT) < 0 ? MIN_WAIT : left;
   }
 
-  /** Submits a request to the leader's control loop on behalf of this context's actor. */
+  /**
+   * Submits a request to the leader's control loop on behalf of the caller that this context names.
+   */
   public <T> CompletionStage<T> submitTo(ControlLoop control, Function<Transaction, T> request) {
     return actor.equals(Actor.current())
         ? control.submit(request)

@@ -32,7 +32,10 @@ public final class RequestReceipts {
   /** The kind of the receipts of users' request ids. */
   public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
 
-  /** The kind of the receipts that only the call in progress needs. */
+  /**
+   * The record kind of the receipts (stored records of applied requests) that are needed only while
+   * their API call is in progress.
+   */
   public static final String OF_WRITES = StoredRecord.RESERVED + "write";
 
   /** How long a receipt of the kind {@link #OF_WRITES} is kept at least. */
@@ -41,7 +44,10 @@ public final class RequestReceipts {
   /** The first feature level at which every leader maintains the horizon. */
   static final int HORIZON_LEVEL = 5;
 
-  /** The first feature level at which every node hides receipts from the watchers of events. */
+  /**
+   * The first feature level at which every node omits receipts (the stored records of applied
+   * requests) from the events that watchers receive.
+   */
   private static final int RECEIPT_LEVEL = 4;
 
   private static final Payload NO_CONTENT = new Payload(new byte[0]);
@@ -55,7 +61,10 @@ public final class RequestReceipts {
     return StoredRecord.of(scope, OF_WRITES, Long.toHexString(request), NO_CONTENT);
   }
 
-  /** Stores a receipt from {@link #of}, unless the swarm's feature level is too low for it. */
+  /**
+   * Stores a receipt, which records that a request was applied, unless the swarm's feature level is
+   * too low for receipts. Create the receipt with {@link #of}.
+   */
   public static void store(Transaction tx, StoredRecord receipt) {
     if (tx.cluster().featureLevel() >= RECEIPT_LEVEL) {
       tx.put(receipt);
@@ -67,17 +76,24 @@ public final class RequestReceipts {
         && (record.kind().equals(OF_WRITES) || record.kind().equals(OF_REQUESTS));
   }
 
-  /** Returns the highest revision whose receipt has been deleted, or 0 if there is none. */
+  /**
+   * Returns the highest revision whose receipt (the stored record that a request was applied) has
+   * been deleted, or 0 if no receipt has been deleted.
+   */
   static long horizon(State state) {
     Supplier<Optional<StoredRecord>> read =
         () -> Optional.ofNullable(Confinement.whole(state).record(HORIZON.id()));
-    // The leader compares its own horizon with the base of every forwarded write.
+    // Does not record this read for validation, because the leader itself compares its horizon with
+    // the base revision of every forwarded write.
     StoredRecord horizon =
         (state instanceof Transaction tx ? ReadSet.unrecorded(tx, read) : read.get()).orElse(null);
     return horizon == null ? 0 : ByteBuffer.wrap(horizon.value().bytes()).getLong();
   }
 
-  /** Records that {@code tx} deletes receipts of revisions up to {@code revision}. */
+  /**
+   * Records that {@code tx} deletes the receipts (the stored records of applied requests) of
+   * revisions up to {@code revision}.
+   */
   public static void advanceHorizon(Transaction tx, long revision) {
     if (tx.cluster().featureLevel() >= HORIZON_LEVEL && revision > horizon(tx)) {
       Payload value = new Payload(ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
@@ -85,7 +101,10 @@ public final class RequestReceipts {
     }
   }
 
-  /** Returns the error for a request whose receipt may have been deleted. */
+  /**
+   * Returns the error for a request whose outcome is unknown, because the stored record that it was
+   * applied (its receipt) may have been deleted.
+   */
   static OutcomeUnknownException outcomeUnknown() {
     return new OutcomeUnknownException(
         "outcome unknown: the leader's answer was lost, and the swarm has no receipt from which it"

@@ -7,11 +7,13 @@ import io.swarm4j.time.internal.MonotonicTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a request that has not found its {@linkplain RequestReceipts receipt} may run
- * again. One instance belongs to one request and all its retries. Thread-safe.
+ * Decides whether a request may run again after it has not found its {@linkplain RequestReceipts
+ * receipt}, the stored record that it was applied. One instance belongs to one request and all its
+ * retries. This class is thread-safe.
  *
- * <p>Leaders below feature level 5 delete receipts without advancing the horizon. In such a swarm,
- * the guard trusts a missing receipt only for as long as those leaders keep one.
+ * <p>A missing receipt normally proves nothing if receipts of that age have been deleted. Leaders
+ * below feature level 5 delete receipts without recording how far they have deleted. In such a
+ * swarm, the guard trusts a missing receipt only for as long as those leaders keep receipts.
  */
 public final class RetryGuard {
   private final Time time;
@@ -23,14 +25,20 @@ public final class RetryGuard {
     this.time = time;
   }
 
-  /** Notes that a run of the request has written to {@code tx}, and may therefore commit. */
+  /**
+   * Records that an attempt of the guarded request has written to {@code tx}, and may therefore
+   * commit.
+   */
   public synchronized void wrote(Transaction tx) {
     firstWrite = firstWrite == null ? MonotonicTime.now(time) : firstWrite;
     base = Math.min(base, tx.revision() - 1);
     horizonIsMaintained &= tx.cluster().featureLevel() >= RequestReceipts.HORIZON_LEVEL;
   }
 
-  /** Returns whether any run of the request may have committed. */
+  /**
+   * Returns whether any attempt of the guarded request has written, and may therefore have
+   * committed.
+   */
   public synchronized boolean hasWritten() {
     return firstWrite != null;
   }

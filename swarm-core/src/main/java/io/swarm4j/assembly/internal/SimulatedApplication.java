@@ -15,9 +15,10 @@ public interface SimulatedApplication {
   Duration JOB_PERIOD = Duration.ofSeconds(10);
 
   /**
-   * Adds the images and declared workers of a release of the application to a member's description.
+   * Returns a node's description with the images and the singletons, shards and jobs that one
+   * version of the simulated application declares.
    *
-   * @param release the number of the release, starting at 1
+   * @param release the version of the application, starting at 1
    */
   NodeDescription describe(NodeDescription member, int release);
 }

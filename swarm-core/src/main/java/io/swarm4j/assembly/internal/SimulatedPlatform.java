@@ -21,10 +21,11 @@ public interface SimulatedPlatform extends AutoCloseable {
     SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder, ReadBarrier reads);
 
     /**
-     * Returns a description of each invariant of the platform that a committed state violates.
+     * Returns a description of each invariant of the simulated application that a committed state
+     * violates.
      *
      * @param confirmed the ids of the requests that were confirmed before {@code view} was taken
-     * @param atRest whether the controller has had time to finish all its work
+     * @param atRest whether the application's controller has had time to finish all its work
      */
     List<String> problems(View view, Set<String> confirmed, boolean atRest);
   }

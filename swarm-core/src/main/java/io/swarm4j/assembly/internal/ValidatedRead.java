@@ -39,7 +39,10 @@ public record ValidatedRead(ReadKey key, long digest) {
         .toList();
   }
 
-  /** Returns whether every query has the same answer in {@code tx}. */
+  /**
+   * Returns whether every query that a request made on a follower gives the same answer in {@code
+   * tx}.
+   */
   static boolean hold(List<ValidatedRead> reads, StoreTransaction tx) {
     return reads.stream().allMatch(read -> read.key.digestIn(tx) == read.digest);
   }

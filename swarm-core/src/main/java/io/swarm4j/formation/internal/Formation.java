@@ -118,7 +118,9 @@ public final class Formation {
     /** Founds a new swarm, which puts the local member into the phase {@code FORMING}. */
     CompletionStage<?> found(String ownAddress);
 
-    /** Asks a leader for admission, and joins its swarm as a voting manager. */
+    /**
+     * Asks a leader to admit the local member, and joins that leader's swarm as a voting manager.
+     */
     CompletionStage<?> join(String leader, String ownAddress);
 
     /**
@@ -152,7 +154,10 @@ public final class Formation {
     void delayed(String reason);
   }
 
-  /** A snapshot of the latest responses and errors by address, which other threads can read. */
+  /**
+   * A snapshot of the latest status responses and errors from the configured member addresses,
+   * which other threads can read.
+   */
   private record Heard(
       SortedMap<String, Standing> answers,
       SortedMap<String, String> silent,
@@ -192,8 +197,9 @@ public final class Formation {
   }
 
   /**
-   * Handles a status request from another member. If that member's process is unknown, all
-   * addresses are polled again soon. May be called from any thread.
+   * Handles a status request from another member of the forming cluster. If the request comes from
+   * a process that this member has not seen yet, all member addresses are polled again soon. May be
+   * called from any thread.
    */
   public void greetedBy(long instance) {
     loop.execute(
@@ -277,7 +283,9 @@ public final class Formation {
   private void ask(String address, Peer peer) {
     Standing last = peer.answer;
     if (last != null && last.instance() == member.standing().instance()) {
-      peer.deadEnds = CONFIRMATIONS; // This is the local member, whose status is always current.
+      // Skips the request, because this address is that of the local member, whose status is always
+      // current.
+      peer.deadEnds = CONFIRMATIONS;
     } else if (!peer.asking) {
       peer.asking = true;
       member

@@ -106,10 +106,12 @@ public final class MemberReplacement {
   }
 
   /**
-   * Checks whether a new member may take the spare position for rolling deployments. A cluster of
-   * one has no spare position, because the survivor of two members would lack a majority. A member
-   * with the host name of an existing member must wait for that member's position, so that it
-   * inherits the labels.
+   * Checks whether a new member may become one manager more than configured, as a rolling
+   * deployment of the application requires.
+   *
+   * <p>A cluster of one member has no such spare position, because the survivor of two members
+   * would lack a majority. A new member with the host name of an existing member must wait for that
+   * member's position, so that it inherits the labels.
    */
   private static boolean hasSpare(List<Node> managers, MemberList members, String hostname) {
     return members.dns()
@@ -133,7 +135,10 @@ public final class MemberReplacement {
             .orElse(null);
   }
 
-  /** Demotes the {@linkplain #surplus surplus manager}, and returns whether there was one. */
+  /**
+   * Demotes a manager that is down while the cluster has one manager more than configured, and
+   * returns whether there was such a manager. See {@link #surplus}.
+   */
   public static boolean releaseSurplus(Transaction tx, MemberList members) {
     Node gone = surplus(tx, members, tx.now());
     if (gone != null) {

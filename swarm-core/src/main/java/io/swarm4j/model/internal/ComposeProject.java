@@ -37,8 +37,9 @@ public final class ComposeProject {
   public static final String RESTART_KILLED = "restart-killed";
 
   /**
-   * The variable that names the service whose network a sidecar shares by {@code network_mode}. The
-   * name ends in {@code HOST}, so a native program gets the address in it.
+   * The environment variable that names the service whose network a sidecar shares through {@code
+   * network_mode}. The variable's name ends in {@code HOST}, so a program that runs outside a
+   * container receives the service's address in it.
    */
   public static final String NETWORK_HOST = "SWARM_NETWORK_HOST";
 

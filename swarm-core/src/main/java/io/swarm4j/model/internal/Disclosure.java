@@ -82,7 +82,8 @@ public final class Disclosure {
           "Volume.name",
           "Volume.hostname",
           "Quota",
-          // These fields hold the swarm's own texts in events.
+          // The following fields may be shown in events, because the swarm itself writes their
+          // text.
           "TaskStatus.message",
           "UpdateStatus.message",
           "NodeDescription.hostname",
@@ -181,7 +182,10 @@ public final class Disclosure {
     return isIn(SHOWN, field);
   }
 
-  /** Returns whether a task's error message may quote the text of a record component. */
+  /**
+   * Returns whether the value of a spec's record component may appear unredacted in a task's error
+   * message.
+   */
   static boolean quotes(RecordComponent field) {
     return shows(field) || isIn(QUOTED_IN_TASK_ERRORS, field);
   }

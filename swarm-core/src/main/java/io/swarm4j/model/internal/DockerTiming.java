@@ -65,8 +65,9 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
   }
 
   /**
-   * Returns the given time, but at least two heartbeat periods, because even a connected node has
-   * no contact for one period.
+   * Returns how long a node may be without contact before it stops a task. This is {@code after},
+   * but at least two heartbeat periods, because even a connected node has no contact for one
+   * period.
    */
   @Override
   public Duration isolationLimit(Duration after) {

@@ -42,7 +42,10 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
     return ofNullable(spec.failover());
   }
 
-  /** Returns the timeouts for the given failover time, or null if that time is null. */
+  /**
+   * Returns the timeouts that are derived from the given failover time, or null if that time is
+   * null. The failover time is the configured time within which work moves off a lost node.
+   */
   public static @Nullable FailoverTiming ofNullable(@Nullable Duration failover) {
     return failover == null ? null : new FailoverTiming(failover);
   }
@@ -101,8 +104,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns how long a node may keep running fenced tasks, measured from the moment when it sent
-   * its last acknowledged heartbeat.
+   * Returns how long a node may keep running fenced tasks, which must stop before they are
+   * replaced. The time is measured from the moment when the node sent its last acknowledged
+   * heartbeat.
    */
   public Duration lease() {
     return failover.multipliedBy(9).dividedBy(20);
@@ -114,7 +118,8 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns the time between the stop signal and the forced kill of a task whose lease has expired.
+   * Returns the time between the stop signal and the forced kill of a task whose lease (its
+   * time-limited permission to run) has expired.
    */
   public Duration stopGrace() {
     return failover.dividedBy(20);
@@ -126,8 +131,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns the time after a node's last heartbeat by which all its fenced tasks have stopped. It
-   * is the lease plus two stop grace periods, the second of which allows for the forced kill.
+   * Returns the time after a node's last heartbeat by which all its fenced tasks (tasks that may
+   * run only while they hold a lease) have stopped. This time is the lease plus two stop grace
+   * periods, the second of which allows for the forced kill.
    */
   public Duration fence() {
     return lease().plus(stopGrace().multipliedBy(2));

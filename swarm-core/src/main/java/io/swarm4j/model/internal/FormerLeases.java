@@ -36,7 +36,8 @@ public record FormerLeases(Duration remaining, boolean recovered) {
   }
 
   /**
-   * Returns a copy of the cluster in which this value is encoded.
+   * Returns a copy of the cluster that records this wait for earlier leases, encoded in its {@code
+   * longerBeatsUntil} field.
    *
    * @param now the time at which the returned cluster is written to the store
    */

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobVariables {
   /**
-   * The environment variable that holds the number of the run. It is set only for jobs that are
-   * declared as workers.
+   * The environment variable that holds the number of the run. It is set only for jobs that the
+   * application declares in code.
    */
   public static final String RUN = "SWARM_JOB_RUN";
 
   /**
    * The environment variable that holds the scheduled time of the run, in ISO 8601 format. It is
-   * set only for jobs that are declared as workers.
+   * set only for jobs that the application declares in code.
    */
   public static final String DUE = "SWARM_JOB_DUE";
 
@@ -29,7 +29,10 @@ public final class JobVariables {
    */
   public static final String CALL = "SWARM_JOB_CALL";
 
-  /** When a worker's run began, in ISO 8601. Set from feature level 5 on. */
+  /**
+   * The environment variable that holds the start time of the run, in ISO 8601 format. It is set
+   * only for jobs that the application declares in code, and only from feature level 5 on.
+   */
   public static final String STARTED = "SWARM_JOB_STARTED";
 
   private JobVariables() {}

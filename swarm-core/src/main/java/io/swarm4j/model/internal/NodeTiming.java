@@ -86,7 +86,7 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
   Duration lease(Duration after);
 
   /**
-   * Returns the stop grace period of a fenced task whose lease has expired.
+   * Returns the stop grace period of a task that must stop because its lease has expired.
    *
    * @param own the stop grace period in the task's spec
    */
@@ -94,8 +94,9 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
 
   /**
    * Returns how long after its last contact with a node the leader may assume that a fenced task on
-   * that node has stopped. This is longer than the task's {@linkplain #lease lease} and {@linkplain
-   * #stopGrace stop grace period} together.
+   * that node has stopped. A fenced task may run only while it holds a lease. The result is longer
+   * than the task's {@linkplain #lease lease} and {@linkplain #stopGrace stop grace period}
+   * together.
    *
    * @param after the duration of the task's {@code Fence} policy
    * @param ownGrace the stop grace period in the task's spec

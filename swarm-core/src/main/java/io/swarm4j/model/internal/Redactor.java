@@ -63,8 +63,8 @@ public final class Redactor {
   }
 
   /**
-   * Returns a redactor for the values that a service's image defines. The redactor initially hides
-   * nothing, and the caller adds the image's values.
+   * Returns a redactor for sensitive values that are built into a service's image. The redactor
+   * initially hides nothing, and the caller adds the image's values.
    */
   public static Redactor ofImage(ServiceSpec spec) {
     Redactor redactor = new Redactor();
@@ -134,7 +134,7 @@ public final class Redactor {
     try {
       hide(name, new String(Base64.getDecoder().decode(text), UTF_8));
     } catch (IllegalArgumentException notEncoded) {
-      // The login is not Base64, and the caller has already hidden its raw form.
+      // Ignores a login that is not Base64, because the caller has already hidden its raw form.
     }
   }
 

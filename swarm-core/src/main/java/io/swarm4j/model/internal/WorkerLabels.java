@@ -7,17 +7,22 @@ import io.swarm4j.model.ServiceSpec;
  * through the API.
  */
 public final class WorkerLabels {
-  /** The label that marks a service as a declared worker. Its value is the kind of worker. */
+  /**
+   * The label that marks a service as a declared worker, which is a singleton, shard or job that
+   * the application declares in code. Its value is the kind of worker.
+   */
   public static final String KIND = "swarm4j.worker";
 
   /**
-   * The label that holds the version of the application that declares the worker, if the
-   * application has a version.
+   * The service label that holds the version of the application that declares the service's
+   * singleton, shards or job in code. It is set only if the application has a version.
    */
   public static final String VERSION = KIND + ".version";
 
   /**
-   * The label that holds the fingerprint of the worker declaration that the service currently uses.
+   * The service label that holds a fingerprint of the declaration from which the service was
+   * created or last updated. The declaration is that of a singleton, shard or job in the
+   * application's code.
    */
   public static final String DECLARATION = KIND + ".declaration";
 
