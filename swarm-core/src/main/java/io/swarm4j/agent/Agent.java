@@ -108,8 +108,9 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Sets a separate loop that stops fenced tasks when the node's lease expires. Call this method
-   * before {@link #start}. By default, the agent's own loop does that.
+   * Sets a separate loop that stops fenced tasks when the node's lease from the leader expires. A
+   * fenced task must never overlap with its replacement. By default, the agent's own loop stops
+   * these tasks. Call this method before {@link #start}.
    *
    * <p>Use a separate loop if the agent's loop may block, for example on a DNS lookup during a
    * network partition.

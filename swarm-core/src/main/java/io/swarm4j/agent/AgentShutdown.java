@@ -90,9 +90,10 @@ final class AgentShutdown {
   }
 
   /**
-   * Shuts down a node that holds a lease. The session stays open until the tasks have stopped,
-   * because their replacements must wait for that however long the grace period is. If the lease
-   * expires in the meantime, the grace period is cut short.
+   * Shuts down a node that holds a lease for fenced tasks, which must never overlap with their
+   * replacements. The session stays open until the tasks have stopped, because the replacements
+   * must wait for that however long the grace period is. If the lease expires in the meantime, the
+   * grace period is cut short.
    */
   private void handOver(Duration limit, CompletableFuture<Void> done) {
     connection.announceClosing();

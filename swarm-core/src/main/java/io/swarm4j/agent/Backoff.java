@@ -26,8 +26,9 @@ final class Backoff {
   private static final Duration MAX_IF_BUSY = Duration.ofSeconds(20);
 
   /**
-   * The smallest reconnect spread that indicates a large swarm. Only the leader of such a swarm
-   * waits long enough for its nodes to use {@link #MAX_IF_BUSY}.
+   * The leader gives nodes a period over which to spread their reconnects. A period of at least
+   * this length indicates a large swarm. Only the leader of such a swarm waits long enough for its
+   * nodes to use {@link #MAX_IF_BUSY}.
    */
   private static final Duration SPREAD_OF_MANY = Duration.ofMillis(500);
 
@@ -59,8 +60,8 @@ final class Backoff {
   }
 
   /**
-   * Cancels the random spread for the next attempt. This is used when only this node reconnects, so
-   * there is no rush of other nodes to avoid.
+   * Cancels the random delay before the next connection attempt. This is used when only this node
+   * reconnects, so there is no rush of other nodes to avoid.
    */
   void skipSpread() {
     spread = Duration.ZERO;

@@ -53,7 +53,8 @@ final class Fencing {
 
   /**
    * The latest time at which the node was in contact with a leader that a majority had confirmed.
-   * The leases of fenced tasks count from this time.
+   * The leases of fenced tasks, which must never overlap with their replacements, count from this
+   * time.
    */
   private MonotonicTime confirmed;
 
@@ -108,8 +109,9 @@ final class Fencing {
   }
 
   /**
-   * Returns whether a prepared task may start now. A fenced task may start only while the node's
-   * lease is valid, and then gets its own lease. Otherwise the task waits for {@link #resume}.
+   * Returns whether a prepared task may start now. A fenced task, which must never overlap with its
+   * replacement, may start only while the node's lease from the leader is valid, and then gets its
+   * own lease. Otherwise the task waits for {@link #resume}.
    *
    * @param current whether the open session has delivered its assignments. An assignment from an
    *     earlier session may be outdated

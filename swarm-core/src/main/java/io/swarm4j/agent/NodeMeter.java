@@ -36,12 +36,15 @@ final class NodeMeter {
    */
   private static final Duration RUNTIME_LIMIT = UsageRequest.LIMIT.minusMillis(500);
 
-  /** How long the leader's totals are kept. The leader stores a total well within this time. */
+  /**
+   * How long this node keeps the resource usage totals that the leader has not stored yet. The
+   * leader stores a total well within this time.
+   */
   private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 
   /**
-   * The maximum number of tasks whose totals are kept, because all totals must fit into the node's
-   * registration message.
+   * The maximum number of tasks whose resource usage totals this node keeps for the next leader.
+   * All totals must fit into the node's registration message.
    */
   private static final int MAX_REMEMBERED = 100_000;
 

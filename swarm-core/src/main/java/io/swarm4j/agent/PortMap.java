@@ -59,7 +59,8 @@ public final class PortMap {
    */
   public void opened(Collection<Ip> addresses, int port, int machinePort) {
     boolean changed = false;
-    // Without the lock, a concurrent reservation could overwrite the open port.
+    // Holds the lock, because a concurrent reservation could otherwise overwrite the mapping of the
+    // open port.
     synchronized (this) {
       for (Ip address : addresses) {
         Integer before = ofTasks.put(new Place(address, port), machinePort);

@@ -35,6 +35,9 @@ abstract class StatePieces<T> implements Iterator<T> {
     return piece(first);
   }
 
-  /** Creates the next piece, which consumes a batch of the remaining {@link #tasks}. */
+  /**
+   * Serializes the next part of the swarm's snapshot, which consumes a batch of the remaining
+   * {@link #tasks}.
+   */
   abstract T piece(boolean first);
 }

@@ -3,8 +3,8 @@ package io.swarm4j.junit;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The time during which one test class uses a swarm. The class has its system properties for that
- * time, and closes the swarm at its end unless the swarm serves the whole test run.
+ * The use of a swarm by one test class. The class's system properties are set until this object is
+ * closed. Closing also closes the swarm, unless the swarm is shared by the whole test run.
  */
 @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
 record ClassUse(SharedSwarm swarm, boolean ownsSwarm, SystemProperties properties)

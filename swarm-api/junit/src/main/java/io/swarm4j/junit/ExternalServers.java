@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 final class ExternalServers {
   private static final int CONNECT_MILLIS = 10_000;
 
-  /** The server for each port, by the name of the service. */
+  /** The address of the external server for each port, keyed by service name. */
   private final Map<String, Map<Integer, InetSocketAddress>> servers = new TreeMap<>();
 
   private ExternalServers() {}
@@ -113,7 +113,11 @@ final class ExternalServers {
     task.awaitStop();
   }
 
-  /** Uses a channel, which the interrupt at the end of the task closes. */
+  /**
+   * Forwards a client's connection to the external server in both directions. The server is
+   * connected through a channel, so that the interrupt at the end of the task closes the
+   * connection.
+   */
   private static void forward(JvmTask task, Socket client, InetSocketAddress address)
       throws IOException, InterruptedException {
     try (SocketChannel server = SocketChannel.open(address)) {
@@ -129,7 +133,7 @@ final class ExternalServers {
       from.getInputStream().transferTo(to.getOutputStream());
       to.shutdownOutput();
     } catch (IOException broken) {
-      Closeables.quietly(from); // also ends the other direction
+      Closeables.quietly(from); // Closing both sockets also ends the copy in the other direction.
       Closeables.quietly(to);
     }
   }

@@ -42,7 +42,10 @@ final class LocalPorts implements AutoCloseable {
     this.properties = StackFile.pairs("properties", test.properties());
   }
 
-  /** Returns the stack with a known port of localhost for each port that the test needs. */
+  /**
+   * Returns a copy of the stack in which each service port that the test refers to is published at
+   * a known port of localhost.
+   */
   StackFile publish(StackFile file) {
     List<ServicePort> needed =
         properties.values().stream()

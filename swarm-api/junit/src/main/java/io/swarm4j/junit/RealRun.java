@@ -82,6 +82,7 @@ final class RealRun extends SwarmRun<RealSwarm> {
       properties.restore();
     }
     finish(running, context);
-    running.heal(); // This throws if a task was able to bypass a fault.
+    // Ends all injected faults. This call throws if a task was able to bypass a fault.
+    running.heal();
   }
 }

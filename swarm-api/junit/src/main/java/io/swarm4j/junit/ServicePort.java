@@ -18,9 +18,9 @@ record ServicePort(String service, int port) {
   private static final int HIGHEST = 65_535;
 
   /**
-   * Parses a port, and checks that the stack has its service.
+   * Parses a text of the form {@code SERVICE:PORT}, and checks that the stack has that service.
    *
-   * @param place where the test has written it, for messages
+   * @param place where the text appears in the test, for error messages
    */
   static ServicePort parse(String text, Stack stack, String place) {
     Matcher parts = Pattern.compile(SYNTAX).matcher(text);

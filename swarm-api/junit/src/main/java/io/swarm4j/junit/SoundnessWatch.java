@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Checks the engine's invariants after each change to a simulated or real swarm, until the watch is
- * closed. Create an instance with {@link SwarmAssertions#watchSoundness}. This class is
- * thread-safe.
+ * Checks the orchestrator's consistency rules (its invariants) after each change to a simulated or
+ * real swarm, until the watch is closed. Create an instance with {@link
+ * SwarmAssertions#watchSoundness}. This class is thread-safe.
  */
 public final class SoundnessWatch implements AutoCloseable {
   private final List<String> breaches = new CopyOnWriteArrayList<>();

@@ -43,7 +43,8 @@ final class SpringContexts implements ContextCustomizerFactory {
     @Override
     public void customizeContext(
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-      // The addresses are already in the system properties.
+      // There is nothing to customize, because the addresses of the services are already in the
+      // system properties.
     }
   }
 }

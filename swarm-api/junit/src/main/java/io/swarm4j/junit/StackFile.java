@@ -99,7 +99,10 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
     return pairs;
   }
 
-  /** Returns this file with each of its services changed. */
+  /**
+   * Returns a copy of this parsed compose file in which {@code change} has been applied to each
+   * service.
+   */
   StackFile withServices(UnaryOperator<ServiceSpec> change) {
     List<ServiceSpec> services = stack.services().stream().map(change).toList();
     return new StackFile(files, options, withServices(stack, services), limit);

@@ -98,7 +98,8 @@ public final class SwarmAssertions {
   }
 
   /**
-   * Asserts that the current state of a swarm satisfies all invariants of the engine.
+   * Asserts that the current state of a swarm satisfies all of the orchestrator's consistency rules
+   * (its invariants).
    *
    * @param swarm the swarm under test
    * @throws AssertionError if an invariant is violated

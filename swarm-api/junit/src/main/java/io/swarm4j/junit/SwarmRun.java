@@ -51,8 +51,9 @@ abstract class SwarmRun<T extends AutoCloseable>
   abstract Map<Class<?>, Supplier<Object>> parameters(T running);
 
   /**
-   * Returns the parameter types that this run claims from JUnit. A claimed type that {@link
-   * #parameters} lacks causes a configuration error.
+   * Returns the types of test parameters that this run tells JUnit it can resolve. If a test
+   * requests such a type and {@link #parameters} has no value for it, the test fails with a
+   * configuration error.
    */
   abstract List<Class<?>> types();
 

@@ -159,10 +159,10 @@ public @interface SwarmTest {
   String[] variables() default {};
 
   /**
-   * Whether to refuse the {@link #stack} if any of its keys would be dropped. By default, such a
-   * key causes a warning.
+   * Whether to reject the {@link #stack} file if it has any key that Swarm4J would ignore. By
+   * default, such a key causes only a warning.
    *
-   * @return true to refuse the file
+   * @return true to reject such a file
    * @since 0.5.0
    */
   boolean strict() default false;

@@ -112,8 +112,8 @@ final class TaskMeters {
   }
 
   /**
-   * Records the tasks of a node as lost when the node goes down, and discards these losses when the
-   * node returns.
+   * Marks the tasks of a node as awaiting a replacement when the node goes down, and removes these
+   * marks when the node returns.
    */
   void changed(@Nullable Node before, Node after, View view) {
     boolean wasLost = before != null && before.status().state() == NodeState.DOWN;
@@ -130,7 +130,10 @@ final class TaskMeters {
     }
   }
 
-  /** Discards the recorded task losses of a removed service. */
+  /**
+   * Forgets the tasks of a removed service that had ended unexpectedly and were awaiting a
+   * replacement.
+   */
   void removed(ServiceId service) {
     losses.keySet().removeIf(place -> place.service().equals(service));
   }

@@ -493,7 +493,9 @@ public final class SwarmNode implements AutoCloseable {
   public synchronized void leave(boolean force) {
     requireUnconfigured();
     if (force && member == null && (isLocked() || directory.memory() != null)) {
-      directory.clear(); // The member is not running, so no manager can be notified.
+      // Only deletes the stored membership, because the node is not running as a member and so
+      // cannot notify a manager.
+      directory.clear();
       return;
     }
     MemberNode leaving = require();

@@ -62,7 +62,10 @@ final class KnownPorts {
 
   private static final int HIGHEST = 65_535;
 
-  /** A service can publish a range of thousands of ports, which need no variable each. */
+  /**
+   * The maximum number of declared ports for which a task gets an environment variable. The limit
+   * exists because a service can publish a range of thousands of ports.
+   */
   private static final int MAX_PORT_VARIABLES = 64;
 
   private final TaskContext context;
@@ -115,7 +118,11 @@ final class KnownPorts {
     return ports;
   }
 
-  /** Where a program that maps its ports by itself listens, or will, for one of them. */
+  /**
+   * Returns the address on this machine at which a program listens, or will listen, for the given
+   * declared port. This applies to programs that map their ports themselves, such as Java programs
+   * with the Java agent.
+   */
   InetSocketAddress mapped(int port) {
     return new InetSocketAddress(TaskAddresses.first(context), onMachine(assigned(), port));
   }

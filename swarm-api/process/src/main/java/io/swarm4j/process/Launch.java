@@ -131,11 +131,14 @@ final class Launch {
   }
 
   /**
-   * A text as a process of the task gets it.
+   * Rewrites an argument or variable for a process of the task. Container paths, placeholders and,
+   * where necessary, host names and ports are replaced with their values on this machine.
    *
-   * @param origin what a message calls the text, such as {@code its variable PGHOST}
-   * @param before the name of its variable, or the argument before it
-   * @param beside whether it is for a further command, such as a health check
+   * @param origin the description of the text in error messages, such as {@code its variable
+   *     PGHOST}
+   * @param before the name of the variable that holds the text, or the argument that precedes the
+   *     text
+   * @param beside whether the text belongs to an additional command, such as a health check
    */
   private String mapped(String origin, String before, String text, boolean beside) {
     String local = withSecrets(text);
@@ -171,7 +174,11 @@ final class Launch {
     return inCommand >= 0 ? "word " + (inCommand + 1) + " of its command" : "its entrypoint";
   }
 
-  /** In a script, {@code ${port}} is a variable and no placeholder. */
+  /**
+   * Creates the translator for the mounted scripts and configuration files that a command refers
+   * to. Placeholders such as <code>${port}</code> are not expanded in these files, because in a
+   * script that syntax is a shell variable.
+   */
   private MountedTexts mountedTexts(boolean beside) {
     return new MountedTexts(
         spec().mounts(),

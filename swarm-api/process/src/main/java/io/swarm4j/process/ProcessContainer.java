@@ -72,8 +72,8 @@ final class ProcessContainer extends SteppedContainer {
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final long LAST_SAMPLE_MILLIS = 2_000;
-  // A fenced slot must never run two tasks at once, so the last usage sample must not delay
-  // stopping its task.
+  // The time limit for the last usage sample of a fenced task, which must never overlap with its
+  // replacement. It is short so that the sample does not delay stopping the task.
   private static final long FENCED_SAMPLE_MILLIS = 20;
   private static final int MAX_POLLS = 400;
 
@@ -162,7 +162,7 @@ final class ProcessContainer extends SteppedContainer {
       return startProcess();
     } finally {
       if (process == null) {
-        extension.close(); // releases the task's files for its successor
+        extension.close(); // Releases the task's files for the task that replaces it.
       }
     }
   }

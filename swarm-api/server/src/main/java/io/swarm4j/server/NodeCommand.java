@@ -295,7 +295,9 @@ public class NodeCommand implements Callable<Integer> {
         SwarmNode node = started) {
       signal.interruptBy(node::close);
       enter(node);
-      signal.interruptBy(() -> {}); // From now on, a signal lets the node shut down gracefully.
+      // Removes the action that aborts the start, so that from now on a signal lets the node shut
+      // down gracefully.
+      signal.interruptBy(() -> {});
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);

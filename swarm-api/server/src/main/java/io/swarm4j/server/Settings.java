@@ -158,7 +158,8 @@ final class Settings implements IParameterPreprocessor {
   }
 
   private @Nullable String file(Stack<String> args) {
-    for (int i = args.size() - 1; i >= 0; i--) { // The first argument is on top of the stack.
+    // Iterates backwards, because the first argument is on top of the stack.
+    for (int i = args.size() - 1; i >= 0; i--) {
       String each = args.get(i);
       if (each.startsWith(FILE_OPTION + "=")) {
         return each.substring(FILE_OPTION.length() + 1);

@@ -68,7 +68,8 @@ final class BeanWorkers
   Workers annotatedWorkers(ObjectProvider<Consumer<Workers.Builder>> customizers) {
     Workers.Builder builder = Workers.builder();
     String version = context.getEnvironment().getProperty("spring.application.version", "");
-    // Requiring a dot excludes commit ids, which cannot be ordered.
+    // Uses the application's version only if it contains a dot. That excludes commit ids, which
+    // cannot be ordered.
     if (version.contains(".") && Declaration.isVersion(version)) {
       builder.version(version);
     }
@@ -161,7 +162,8 @@ final class BeanWorkers
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
     closing |= event.getApplicationContext() == context;
-    // The context was already stopped or paused, so Spring will not call stop() again.
+    // Stops the application's singletons and jobs here if the context was already stopped or
+    // paused, because Spring will not call stop() again.
     if (closing && !running) {
       endWorkers();
     }

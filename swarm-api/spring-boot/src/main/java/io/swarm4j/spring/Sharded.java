@@ -50,7 +50,7 @@ public @interface Sharded {
   String countString() default "";
 
   /**
-   * The name of the worker and of its service in the swarm.
+   * The name of the sharded work, which is also the name of its service in the swarm.
    *
    * @return the name, or an empty string to use the name of the method
    */

@@ -35,7 +35,7 @@ import java.lang.annotation.Target;
 public @interface Singleton {
 
   /**
-   * The name of the worker and of its service in the swarm.
+   * The name of the singleton, which is also the name of its service in the swarm.
    *
    * @return the name, or an empty string to use the name of the method
    */

@@ -89,7 +89,8 @@ public class SwarmAutoConfiguration {
   private static void addImage(
       BiConsumer<String, JvmImage> register, ListableBeanFactory beans, String name) {
     try {
-      if (beans.getBean(name) instanceof JvmImage image) { // A bean method may return null.
+      // Skips the bean if its bean method returned null.
+      if (beans.getBean(name) instanceof JvmImage image) {
         register.accept(name, image);
       }
     } catch (BeanCreationException failed) {

@@ -32,8 +32,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Adapts an annotated bean method to the code of a worker. The method is invoked through the bean's
- * proxy, so that transactions and other advice apply.
+ * Adapts an annotated bean method so that the swarm can run it as a singleton, shard or job. The
+ * method is invoked through the bean's proxy, so that transactions and other advice apply.
  */
 final class WorkerMethod implements Workers.Function, CodeAdapter {
   static final List<Class<? extends Annotation>> ANNOTATIONS =
@@ -138,7 +138,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     return own;
   }
 
-  /** Adds this method to the builder as the kind of worker that its annotation specifies. */
+  /**
+   * Registers this method with the builder as a singleton, sharded worker, scheduled job or job,
+   * according to its annotation.
+   */
   void declare(Workers.Builder builder) {
     try {
       if (annotation instanceof Singleton singleton) {

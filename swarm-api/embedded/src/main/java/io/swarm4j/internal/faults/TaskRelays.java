@@ -230,7 +230,8 @@ final class TaskRelays implements BackendRelays {
     public @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
         throws IOException {
       if (datagramCallers.at(destination) != null) {
-        // The datagram is a reply, which travels back through the original sender's relay.
+        // Needs no relay of its own, because the datagram is a reply, which travels back through
+        // the original sender's relay.
         return null;
       }
       Ip sender = sender(destination.getPort());

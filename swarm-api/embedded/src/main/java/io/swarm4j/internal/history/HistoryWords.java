@@ -57,8 +57,8 @@ public final class HistoryWords {
   private final Map<TaskId, String> leftBehind = new HashMap<>();
 
   /**
-   * The tasks that the commit terminated or gave up, keyed by service id and slot. The map is null
-   * until it is first needed.
+   * The tasks that the commit terminated, or marked for replacement because their node was lost,
+   * keyed by service id and slot. The map is null until it is first needed.
    */
   private @Nullable Map<List<Object>, Task> ended;
 
@@ -184,7 +184,8 @@ public final class HistoryWords {
               : Sentences.verb(is.state(), true);
       part = is.state().isAfter(TaskState.ASSIGNED) ? host(is.nodeId()) : "orchestrator";
     } else if (isGivenUp(was, is)) {
-      // The task's state on the lost node is unknown.
+      // Records the change as the task losing its node, because the task's state on the lost node
+      // is unknown.
       fields.add(new FieldChange("node", host(is.nodeId()), null));
       text = "is being replaced";
       part = "orchestrator";

@@ -166,7 +166,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
               + " kernel's data plane; start the node with --runtime docker --data-plane kernel");
     }
     if (ingress == null || !isLoopback(ingress)) {
-      loop.schedule(RETRY, this::proceed); // A new swarm has not created its ingress network yet.
+      // Tries again later, because a new swarm may not have created its ingress network yet.
+      loop.schedule(RETRY, this::proceed);
       return;
     }
     try {

@@ -71,8 +71,8 @@ public final class DryRun implements AutoCloseable {
   private static final Duration HORIZON = Duration.ofDays(7);
 
   /**
-   * The margin by which the simulation pauses before a drain's deadline. It is shorter than any
-   * delay that a plan waits for.
+   * How long before a drain's deadline the simulation pauses to see which tasks have not left the
+   * node. This margin is shorter than any delay that a plan waits for.
    */
   private static final Duration MOMENT = Duration.ofMillis(10);
 
@@ -112,9 +112,12 @@ public final class DryRun implements AutoCloseable {
     store = new Store(loop, MemoryLog.startingAt(Confinement.whole(start)));
     List<Reconciler> components =
         new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
-    // This reconciler would load all transaction receipts, and has no effect on a plan.
+    // Omits the reconciler that expires the stored records of committed transactions. It would load
+    // all these records, and has no effect on a plan.
     components.removeIf(Receipts.class::isInstance);
-    components.removeIf(CallQueue.class::isInstance); // Waiting calls are no part of a plan.
+    // Omits the reconciler that starts queued job calls, because these calls are not part of a
+    // plan.
+    components.removeIf(CallQueue.class::isInstance);
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);
     store.onCommit(this::note);
@@ -184,9 +187,9 @@ public final class DryRun implements AutoCloseable {
   }
 
   /**
-   * Returns the remark about tasks that cannot leave a node. Without a drain, each task has its own
-   * timeout that starts when it is due to move, so the limit is only a lower bound for several
-   * tasks.
+   * Returns the sentence of a plan that says how many tasks cannot leave a node, and after what
+   * time they would be stopped. Without a drain, each task has its own timeout that starts when it
+   * is due to move, so for several tasks {@code limit} is only a lower bound.
    */
   private static String remark(int tasks, boolean drained, Duration limit) {
     return (tasks == 1 ? "one task cannot" : tasks + " tasks cannot")

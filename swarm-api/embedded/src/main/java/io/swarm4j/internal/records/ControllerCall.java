@@ -143,7 +143,8 @@ public final class ControllerCall {
             pins ->
                 tx -> {
                   if (!fence.getAsBoolean()) {
-                    // Retry after a pause, until the loss of leadership has been detected.
+                    // Discards the writes, because this manager may no longer commit them. The call
+                    // is retried after a pause until the loss of leadership has been detected.
                     return Optional.of(PAUSE);
                   }
                   StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);

@@ -256,8 +256,8 @@ final class ControllerTerm {
       }
       boolean loops = feedback.continues(why, effect);
       if (loops
-          // The timer also keeps this item alive until the watch has delivered the call's own
-          // writes.
+          // Also starts the timer if none is running, because the timer keeps this record's
+          // scheduling state alive until the watch has delivered the controller's own writes.
           || calm == null) {
         Objects.requireNonNullElse(calm, Timer.NONE).cancel();
         calm =

@@ -79,12 +79,15 @@ final class Draft {
     this.now = host.now();
     this.context = context;
     this.seed = seed;
-    writesIn(host.scope()); // The commit stores its receipt in the caller's scope.
+    // Counts the caller's scope as written to, because the commit stores its receipt (the record
+    // that the request was applied) there.
+    writesIn(host.scope());
   }
 
   /**
-   * Returns the host that runs a user's transactions. A tenant uses its own confined host, and the
-   * operator uses the root host.
+   * Returns the {@link Host} (the backend of the {@code Swarm} API) that runs a user's
+   * transactions. A tenant uses its own host, which is confined to its scope, and the operator uses
+   * the host that sees all scopes.
    */
   static Host hostFor(Host user) {
     return user.isTenant() ? user : user.whole();
@@ -155,7 +158,11 @@ final class Draft {
     context = named.isEmpty() ? context : context.as(named);
   }
 
-  /** Makes the version of an object a premise, which a leader of an earlier version checks too. */
+  /**
+   * Adds an object to those whose versions must still be unchanged when the leader commits a
+   * transaction that a follower has run. A leader that runs an earlier version of this library
+   * checks these versions too.
+   */
   void restsOn(Premise.Key object) {
     targets.add(object);
   }

@@ -28,12 +28,16 @@ import org.jspecify.annotations.Nullable;
  * busy tenant therefore cannot evict the receipts of other tenants.
  */
 public final class Receipts implements Reconciler {
-  /** The record kind of the receipts for transactions whose request id was supplied by the user. */
+  /**
+   * The record kind of the receipts for transactions whose request id was supplied by the user. A
+   * receipt records that a transaction was committed, so that a retry is not applied twice.
+   */
   static final String OF_REQUESTS = RequestReceipts.OF_REQUESTS;
 
   /**
-   * The record kind of the receipts for single writes with a generated request id. These receipts
-   * are needed only while the call is in progress.
+   * The record kind of the receipts for single writes with a generated request id. A receipt
+   * records that a request was applied, so that a retry is not applied twice. These receipts are
+   * needed only while the call is in progress.
    */
   static final String OF_WRITES = RequestReceipts.OF_WRITES;
 

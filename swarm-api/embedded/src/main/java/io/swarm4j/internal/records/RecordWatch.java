@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the records of a kind, and then each change to them.
+ * Reports the stored records of one kind to a listener, and then each change to them.
  *
- * <p>The watch reads the state only after a read barrier, so it never reports a record whose
- * removal was confirmed earlier. After a gap in the change feed it passes the barrier again, and
- * reports the difference to what it has reported. Its steps run one after another, on any thread.
+ * <p>The watch reads the state only after this manager has caught up with the leader, so it never
+ * reports a record whose removal was confirmed earlier. After a gap in the change feed, the watch
+ * catches up again and reports how the records differ from those that it has already reported. Its
+ * steps run one after another, on any thread.
  */
 final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordWatch.class);
@@ -81,8 +82,9 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   private void resume(View view) {
     if (view.revision() == 0) {
-      retryLater(); // This member has lost its manager. That does not mean that the records are
-      // gone.
+      // Tries again later instead of reporting removals. An empty state means that this node has
+      // lost its manager, not that the records are gone.
+      retryLater();
       return;
     }
     TreeSet<String> gone = new TreeSet<>(reported.keySet());

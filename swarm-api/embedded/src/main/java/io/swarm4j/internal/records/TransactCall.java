@@ -234,7 +234,9 @@ public final class TransactCall {
     } catch (UnavailableException noLeader) {
       if (Thread.currentThread().isInterrupted()) {
         throw noLeader;
-      } // Otherwise the commit waits for a leader, and finds a receipt if there is one.
+        // Continues without a leader. The commit then waits for one, and recognizes a request that
+        // was already committed by its stored receipt.
+      }
     }
   }
 

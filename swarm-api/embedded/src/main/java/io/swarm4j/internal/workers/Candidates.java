@@ -38,8 +38,9 @@ final class Candidates {
   }
 
   /**
-   * Returns the spec that the worker's service should have, with labels that record the chosen
-   * declaration and the order of known declarations.
+   * Chooses among the nodes' declarations of one singleton, shard or job, and returns the spec that
+   * its service should have. Labels in the spec record the chosen declaration and the order of the
+   * known declarations.
    *
    * @param present the service's current spec, or null if the service does not exist
    */
@@ -59,8 +60,8 @@ final class Candidates {
             .max(age)
             .orElse(declared.getOrDefault(labels.get(WorkerLabels.DECLARATION), newest));
     seen.remove(newest.fingerprint());
-    // Move the newest declaration to the end, so that after a downgrade the abandoned declaration
-    // counts as older.
+    // Moves the winning declaration to the end of the recorded order. After a downgrade, the
+    // abandoned declaration then counts as older.
     seen.add(newest.fingerprint());
     for (String old : List.copyOf(seen)) {
       if (seen.size() > MAX_REMEMBERED && !declared.containsKey(old)) {

@@ -30,15 +30,18 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
       Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18}){0,9})(?:[-+._][\\w.+-]{0,64})?");
   private static final int FINGERPRINT_BYTES = 6;
 
-  /** Encodes a worker's spec for {@link io.swarm4j.model.NodeDescription#declared}. */
+  /**
+   * Encodes the service spec of a singleton, shard or job, so that a node can report it in {@link
+   * io.swarm4j.model.NodeDescription#declared}.
+   */
   public static Payload encode(ServiceSpec spec) {
     return new Payload(CODEC.encode(ServiceSpec.class, spec));
   }
 
   /**
-   * Decodes a declaration from a node's description.
+   * Decodes the declaration of a singleton, shard or job from a node's description.
    *
-   * @throws io.swarm4j.model.SwarmException if this release cannot read the encoding
+   * @throws io.swarm4j.model.SwarmException if this version of the library cannot read the encoding
    */
   static Declaration decode(Payload encoded) {
     byte[] bytes = encoded.bytes();

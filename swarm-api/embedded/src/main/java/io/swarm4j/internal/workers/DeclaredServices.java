@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a service for each worker that nodes declare in their descriptions (see {@link
- * io.swarm4j.Workers}).
+ * Maintains a service for each declared worker, which is a singleton, shard or job that an
+ * application defines in code (see {@link io.swarm4j.Workers}). Nodes report these declarations in
+ * their descriptions.
  *
  * <p>Only managers can define such a service, because any other node could otherwise grant itself
  * every secret. The declaration of another node counts only if a manager has the same declaration.
@@ -55,7 +56,8 @@ public final class DeclaredServices implements Reconciler {
   private Map<NodeId, Absence> absences = new HashMap<>();
 
   /**
-   * Whether the swarm has any workers or declarations. If it has none, node changes are ignored.
+   * Whether any node declares a singleton, shard or job, or the swarm has a service for one. If
+   * not, node changes are ignored.
    */
   private boolean inUse;
 
@@ -63,7 +65,8 @@ public final class DeclaredServices implements Reconciler {
   private Control control;
 
   /**
-   * Returns whether a missing service may be a declared worker that the leader is about to create.
+   * Returns whether a missing service may be about to be created by the leader, for a singleton,
+   * shard or job that an application declares.
    */
   public static boolean isExpected(State state, String name) {
     return state.nodes().stream().anyMatch(DeclaredServices::isAwaited)
@@ -132,8 +135,9 @@ public final class DeclaredServices implements Reconciler {
             .filter(service -> WorkerLabels.isWorker(service.spec()))
             .toList();
     inUse = !decoded.isEmpty() || !workers.isEmpty();
-    // Create and remove workers only after all joining nodes have reported. Nodes that start
-    // together then get equal shares, and workers survive when one node replaces another.
+    // Creates and removes the services of singletons, shards and jobs only after all joining nodes
+    // have reported their declarations. Nodes that start together then get equal shares of the
+    // tasks, and the services survive when one node replaces another.
     boolean complete = tx.nodes().stream().noneMatch(DeclaredServices::isAwaited);
     boolean understood = decoded.values().stream().allMatch(Optional::isPresent);
     for (Service worker : workers) {
@@ -198,8 +202,8 @@ public final class DeclaredServices implements Reconciler {
   }
 
   /**
-   * Tracks how long this leader has seen a node as down, in order to expire the node's
-   * declarations.
+   * Tracks how long this leader has seen a node as down, in order to expire the singletons, shards
+   * and jobs that the node has declared.
    */
   private final class Absence {
     private final Instant since;
@@ -241,7 +245,7 @@ public final class DeclaredServices implements Reconciler {
       return;
     }
     if (spec.mode().isJob()) {
-      // Queued and concurrent job runs need the current feature level.
+      // Raises the swarm to the current feature level, which queued and concurrent job runs need.
       FeatureGate.finishUpgrade(tx);
     }
     new SpecValidator(tx.in(Scope.DEFAULT), container -> List.of(), List.of())

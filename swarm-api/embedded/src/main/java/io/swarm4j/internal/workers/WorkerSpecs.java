@@ -106,7 +106,7 @@ public final class WorkerSpecs {
   }
 
   private static ServiceSpec service(String name, String kind, int replicas) {
-    // Continue after a failure, because no operator watches this update. A paused update would
+    // Continues the update after a failure, because no operator watches it. A paused update would
     // leave some shards on the old spec forever.
     UpdatePolicy update =
         UpdatePolicy.builder().failureAction(UpdatePolicy.FailureAction.CONTINUE).build();

@@ -258,7 +258,7 @@ public final class PeerClient implements AutoCloseable {
     public void channelActive(ChannelHandlerContext context) {
       sink.whenEnded(
           () -> {
-            done.complete(null); // The client has disconnected.
+            done.complete(null); // Ends the forwarding, because the client has disconnected.
             context.close();
           });
     }

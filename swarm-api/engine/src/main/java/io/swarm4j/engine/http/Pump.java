@@ -47,7 +47,8 @@ final class Pump extends ChannelInboundHandlerAdapter {
     Channel to = target;
     if (!(message instanceof ByteBuf bytes)) {
       ReferenceCountUtil.release(
-          // This is a leftover of the decoded request head, which is forwarded separately.
+          // Discards a leftover of the decoded request head, because the head is forwarded
+          // separately.
           message);
     } else if (to == null) {
       early.add(bytes);

@@ -58,7 +58,9 @@ public record Call(
     }
     Fields fields = Json.read(request.body());
     if (!query().get(VERSION, "").isEmpty()) {
-      fields.skip(VERSION); // The dockerode client repeats the query parameters in the body.
+      // Ignores the version field, because the dockerode client repeats the query parameters in the
+      // body.
+      fields.skip(VERSION);
     }
     return fields;
   }

@@ -192,7 +192,7 @@ final class DockerErrorMessages {
 
   private static String name(Fault fault) {
     if (fault.code() == Fault.Code.UNSUPPORTED) {
-      return afterColon(fault); // The request tried to rename a service.
+      return afterColon(fault); // UNSUPPORTED means that the request tried to rename a service.
     } else if (fault.value().isEmpty()) {
       return "meta: name must be provided";
     }

@@ -70,7 +70,9 @@ public record EventJson(
     } else if (event instanceof SwarmEvent.ObjectChanged changed) {
       return other(event, changed.before(), changed.after());
     }
-    return null; // Tasks have events only in the container engine that runs them.
+    // Other events, such as those of tasks, have no equivalent. Docker reports them only in the
+    // container engine that runs the task.
+    return null;
   }
 
   private static @Nullable EventJson moved(SwarmEvent event, Task task, @Nullable Relocation move) {

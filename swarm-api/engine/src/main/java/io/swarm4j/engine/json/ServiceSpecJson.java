@@ -86,7 +86,8 @@ public final class ServiceSpecJson {
   }
 
   private static ServiceMode mode(Fields fields) {
-    // The docker-java client also sends the mode as a string.
+    // Accepts and ignores the field Mode, in which the docker-java client also sends the mode as a
+    // string.
     fields.only("Mode", "REPLICATED", "GLOBAL");
     ServiceMode replicated =
         fields.object(

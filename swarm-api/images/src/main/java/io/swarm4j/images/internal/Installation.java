@@ -33,12 +33,18 @@ final class Installation {
 
   private Installation() {}
 
-  /** Finds an installed program; tests replace {@link io.swarm4j.StandIn#find} by their own. */
+  /**
+   * Finds an installed program. The normal implementation is {@link io.swarm4j.StandIn#find}, which
+   * tests replace.
+   */
   interface Finder {
     Optional<Path> find(String name, List<Path> folders);
   }
 
-  /** Resolves links, because the other programs of a package are beside the file itself. */
+  /**
+   * Returns the path of a program with symbolic links resolved, because the other programs of its
+   * package are in the same folder as the real file.
+   */
   static Path real(Path link) {
     try {
       return link.toRealPath();
@@ -84,7 +90,10 @@ final class Installation {
             .toArray(String[]::new));
   }
 
-  /** Leaves out comment lines, in which the runtime would look for hosts and ports. */
+  /**
+   * Reads a shell script from this package's resources. Comment lines are removed, because the
+   * runtime would search them for host names and ports to rewrite.
+   */
   private static String resource(String name) {
     try (InputStream source = Installation.class.getResourceAsStream(name)) {
       return new String(Objects.requireNonNull(source, name).readAllBytes(), UTF_8)

@@ -155,10 +155,11 @@ final class KafkaSettings {
   }
 
   /**
-   * Advertises the free ports that a test has published in place of fixed ones.
+   * Rewrites the broker's advertised listeners to use the free ports that a test has published in
+   * place of fixed ports.
    *
    * @param moved the pairs {@code FIXED=FREE}, separated by spaces
-   * @return the port of the listener behind each free port that is advertised now
+   * @return a map from each newly advertised free port to the port of the listener behind it
    */
   static Map<Integer, Integer> advertiseMoved(Properties settings, String moved) {
     Map<Integer, Integer> listenerByFree = new LinkedHashMap<>();
@@ -182,9 +183,10 @@ final class KafkaSettings {
   }
 
   /**
-   * Makes a broker that is configured for ZooKeeper its own controller, because Kafka 4 has no
-   * support for ZooKeeper. Several brokers would each form a cluster of their own, so only the
-   * broker with the id 1 is converted, and any other fails.
+   * Converts the settings of a broker that is configured for ZooKeeper, so that the broker acts as
+   * its own KRaft controller. Kafka 4 does not support ZooKeeper. Several converted brokers would
+   * each form a separate cluster, so only the broker with the id 1 is converted, and any other
+   * broker fails.
    *
    * @return whether the settings could be converted
    */
@@ -212,7 +214,7 @@ final class KafkaSettings {
 
   private static String key(String variable) {
     return variable
-        .replaceFirst("^KAFKA_(CFG_)?", "") // images of Bitnami have the longer prefix
+        .replaceFirst("^KAFKA_(CFG_)?", "") // Bitnami's images use the longer prefix KAFKA_CFG_.
         .toLowerCase(Locale.ROOT)
         .replace('_', '.')
         .replace("...", "-")

@@ -95,7 +95,11 @@ public final class KafkaStandIn implements StandIn {
     return image;
   }
 
-  /** Applies the variables that the image's scripts read, and finds the ports of the listeners. */
+  /**
+   * Returns the broker program with the JVM options from {@code KAFKA_HEAP_OPTS} and {@code
+   * KAFKA_OPTS}, which the container image's scripts would apply, and with the ports of the
+   * configured listeners.
+   */
   static Program adapted(Program broker, String sentence, Map<String, String> env) {
     List<String> options = new ArrayList<>(words(env, "KAFKA_HEAP_OPTS"));
     // Passes on only the -D options of KAFKA_OPTS, because other options, such as agents, name

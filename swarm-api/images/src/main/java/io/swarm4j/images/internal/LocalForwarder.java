@@ -62,7 +62,9 @@ final class LocalForwarder {
         then(
             count -> {
               if (count < 0) {
-                throw new EOFException(); // Kafka's protocol has no half-closed connections
+                // Closes both directions at the end of the input, because Kafka's protocol has no
+                // half-closed connections.
+                throw new EOFException();
               }
               drain(from, to, buffer.flip());
             },
@@ -101,7 +103,7 @@ final class LocalForwarder {
           try {
             channel.close();
           } catch (IOException ignored) {
-            // the connection has ended anyway
+            // Ignores the failure to close, because the connection has ended anyway.
           }
         }
       }

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An installed MySQL or MariaDB in place of the images {@code mysql} and {@code mariadb}. The
- * product of the image is preferred, but each stands in for the other.
+ * Runs a locally installed MySQL or MariaDB in place of the container images {@code mysql} and
+ * {@code mariadb}. The product that the image names is preferred, and the other product is used if
+ * that one is not installed.
  */
 public final class MysqlStandIn implements StandIn {
   private static final int PORT = 3306;
@@ -23,7 +24,7 @@ public final class MysqlStandIn implements StandIn {
       "MYSQL_ONETIME_PASSWORD|MARIADB_(AUTO_UPGRADE|DISABLE_UPGRADE_BACKUP|HEALTHCHECK_GRANTS"
           + "|MYSQL_LOCALHOST_.*|MASTER_.*|REPLICATION_.*)";
 
-  /** The names of MariaDB's clients, by those of MySQL. */
+  /** Maps the name of each MySQL client program to the name of its MariaDB equivalent. */
   private static final Map<String, String> CLIENTS =
       Map.of(
           "mysql", "mariadb",

@@ -46,7 +46,11 @@ public final class PostgresStandIn implements StandIn {
         : Optional.empty();
   }
 
-  /** Prefers the version of the tag, then the search path, and then the newest version. */
+  /**
+   * Finds the installed {@code postgres} executable. The major version in the image tag is
+   * preferred, followed by the executable on the {@code PATH}, and then by the newest installed
+   * version.
+   */
   private static Optional<Path> find(String tag, Installation.Finder finder) {
     Optional<Path> found = finder.find("postgres", homes(tag.replaceFirst("\\D.*", "")));
     for (int other = NEWEST; found.isEmpty() && other >= OLDEST; other--) {

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An installed RabbitMQ in place of the image {@code rabbitmq}. Each task is a single node. */
+/**
+ * Runs a locally installed RabbitMQ in place of the container image {@code rabbitmq}. Each task is
+ * a standalone RabbitMQ node.
+ */
 public final class RabbitStandIn implements StandIn {
   private static final int PORT = 5672;
 
@@ -91,7 +94,10 @@ public final class RabbitStandIn implements StandIn {
         .withCommand("docker-entrypoint.sh", server.withPorts(port));
   }
 
-  /** Erlang's port mapper always binds 127.0.0.1, so each task needs ports of its own there. */
+  /**
+   * Returns the program with free ports for Erlang and the plugins in its environment. Each task
+   * needs its own ports, because Erlang's port mapper always binds 127.0.0.1.
+   */
   private static Program withFreePorts(Program program) {
     List<String> ports = freePorts(FREE_PORTS);
     return program

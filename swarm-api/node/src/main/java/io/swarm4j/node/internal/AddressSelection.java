@@ -183,7 +183,8 @@ public record AddressSelection(
     if (!ofLink.isEmpty()) {
       return last != null && ofLink.contains(last) ? last : ofLink.get(0);
     } else if (running && last != null) {
-      return last; // The interface may be waiting for its new address.
+      // Keeps the last address, because the interface may be waiting for its new address.
+      return last;
     } else if (host.links().contains(name)) {
       throw new UnavailableException("interface " + name + " has no IPv4 address");
     }

@@ -308,7 +308,8 @@ public final class ManagerPart implements AutoCloseable {
    * known or this manager's store has failed.
    */
   public boolean isLeaderless() {
-    // A leader that is stepping down briefly still reports itself as the leader.
+    // Ignores Raft's answer if it names this manager, because a leader that is stepping down
+    // briefly still reports itself as the leader.
     NodeId named = group.leader();
     boolean led = manager.isLeading() || (named != null && !named.equals(self));
     return manager.store().failure().isPresent() || (!led && !isOnlyManager());
@@ -366,7 +367,10 @@ public final class ManagerPart implements AutoCloseable {
     return manager.store().view();
   }
 
-  /** Returns why schedules wait, if this manager leads and the managers disagree on the time. */
+  /**
+   * Returns the reason why scheduled jobs are not being started, if this manager is the leader and
+   * the managers' clocks disagree.
+   */
   public Optional<String> clockTrouble() {
     return assembly.clockTrouble();
   }
@@ -523,7 +527,8 @@ public final class ManagerPart implements AutoCloseable {
 
   /**
    * Transfers leadership to another manager, if this manager is the leader and the swarm has a
-   * failover time. Blocks for at most one second.
+   * failover time (a configured limit for moving tasks off a lost node). Blocks for at most one
+   * second.
    */
   void handOver() {
     if (manager.isLeading()

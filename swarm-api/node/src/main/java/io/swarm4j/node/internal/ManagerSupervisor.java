@@ -120,8 +120,8 @@ final class ManagerSupervisor {
       return;
     }
     try {
-      // A log may be left from an earlier time as a manager, which ended with the node's removal
-      // from the Raft group.
+      // Deletes any log from an earlier time as a manager, which ended with the node's removal from
+      // the Raft group.
       directory.clearLog();
       announceUntilHeard(node.enter(group));
       LOG.info("this node is a manager now");

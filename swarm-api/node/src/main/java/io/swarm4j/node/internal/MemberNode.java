@@ -694,7 +694,8 @@ public final class MemberNode implements AutoCloseable {
             supervisor.demote();
           }
         });
-    // The agent reconnects with the new certificate and sends its description again.
+    // Drops the connection, so that the agent reconnects with the new certificate and sends the
+    // node's description again.
     agent.disconnect();
   }
 

@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The links that stand for mounts inside volumes, such as a configuration file at {@code
- * /data/redis.conf} in a volume at {@code /data}.
+ * Manages the symbolic links that represent mounts inside volumes, such as a configuration file at
+ * {@code /data/redis.conf} in a volume at {@code /data}.
  *
  * <p>Such a link has to be in the volume itself, so that all other writes still reach the volume.
- * It exists only while a task needs it, and it never replaces a file or folder of the volume. Tasks
- * that share the volume share the link, which leads to the source of the task that started last.
- * Thread-safe; blocks.
+ * The link exists only while a task needs it, and never replaces a file or folder of the volume.
+ * Tasks that share the volume share the link, which points to the mount source of the task that
+ * started last. This class is thread-safe, and its methods block.
  */
 final class MountPoints {
   private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);

@@ -43,9 +43,10 @@ final class ProgramFiles {
   private boolean closed;
 
   /**
-   * Connects a task's folder with its disk.
+   * Links the working and temporary folders of a task to {@code disk}, the writable files that may
+   * outlive the task.
    *
-   * @param folder the task's own folder, which is deleted with it
+   * @param folder the task's own folder, which is deleted with the task
    */
   ProgramFiles(TaskContext context, Path folder, SlotDisks.Disk disk, ProgramHost host)
       throws IOException {
@@ -125,7 +126,8 @@ final class ProgramFiles {
       if (Files.exists(source) || mount.target().equals(mount.source())) {
         return source;
       } else if (ComposeProject.includes(context.service())) {
-        return Files.createDirectories(source); // as Compose does
+        // Creates the missing bind source, as Docker Compose does.
+        return Files.createDirectories(source);
       }
       throw ProgramTask.failure("bind source path does not exist: " + source + "; create it");
     }
@@ -145,9 +147,10 @@ final class ProgramFiles {
   }
 
   /**
-   * Returns a path to a file or folder that contains no character with a meaning to a shell.
+   * Returns a path to the given file or folder that a shell can use without quoting. This is the
+   * given path or, if that has special characters, a symbolic link to it.
    *
-   * @param name the last part of that path, if the given path cannot be used
+   * @param name the file name of the link, if one is needed
    */
   synchronized Path plain(Path path, String name) throws IOException {
     if (closed || name.isEmpty() || PLAIN.matcher(path.toString()).matches()) {

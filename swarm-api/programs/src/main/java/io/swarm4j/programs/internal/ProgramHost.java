@@ -5,11 +5,12 @@ import io.swarm4j.time.Time;
 import java.util.Map;
 
 /**
- * What the programs of a node share.
+ * The resources that all program tasks of a node share.
  *
- * @param peers the programs of the swarm in this JVM, by each of their addresses
- * @param disks the files that outlive tasks, for all nodes of the swarm in this JVM
- * @param mountPoints the links inside volumes, for all nodes of the swarm in this JVM
+ * @param peers the networks of the swarm's programs in this JVM, keyed by each of their addresses
+ * @param disks the files that outlive tasks, shared by all nodes of the swarm in this JVM
+ * @param mountPoints the links that represent mounts inside volumes, shared by all nodes of the
+ *     swarm in this JVM
  */
 record ProgramHost(
     Time time,

@@ -25,21 +25,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the files of each slot of a Compose project from one task to the next.
+ * Keeps the files of each slot of a Compose project from one task to the next. A slot is a replica
+ * position such as {@code web.2}, and its set of files is called a disk.
  *
  * <p>Docker Compose restarts the same container, whereas a swarm starts a new task, possibly on
  * another node. The files therefore belong to the slot, and all nodes of this JVM share them. As in
  * Compose, a restart keeps all files, a change of the service's configuration keeps only the
  * anonymous volumes, and a service that is removed and created again starts empty.
  *
- * <p>A disk has one user at a time. A task can start while its predecessor still runs, either
+ * <p>Only one task uses a disk at a time. A task can start while its predecessor still runs, either
  * because that task's node is cut off or during a start-first update. If the two would write to the
  * same data, the predecessor is killed first. Waiting instead would keep the service down for as
  * long as the node is cut off. If they share no data, the successor gets a new disk and both run.
  *
  * <p>The folder of a slot has a file {@code current} with the service's id, a digest of its
  * configuration and the name of the current disk. Named volumes are kept elsewhere, and this class
- * never deletes one. Thread-safe; blocks.
+ * never deletes one. This class is thread-safe, and its methods block.
  */
 final class SlotDisks {
   private static final Logger LOG = LoggerFactory.getLogger(SlotDisks.class);
@@ -47,14 +48,17 @@ final class SlotDisks {
 
   private final Path folder;
 
-  /** The disks that tasks are using, oldest first. Guarded by this. */
+  /** The sets of files that running tasks are using, oldest first. Guarded by {@code this}. */
   private final List<Disk> used = new ArrayList<>();
 
   SlotDisks(Path folder) {
     this.folder = folder;
   }
 
-  /** The files of one task, until it releases them. */
+  /**
+   * The writable files and anonymous volumes that one task uses exclusively until it calls {@link
+   * #release}.
+   */
   final class Disk {
     private final TaskContext user;
     private final Path place;
@@ -100,7 +104,10 @@ final class SlotDisks {
       }
     }
 
-    /** Deletes all files. The task's processes must have ended. */
+    /**
+     * Deletes the task's writable files and anonymous volumes. The task's processes must have
+     * ended.
+     */
     void erase() throws IOException {
       Folders.delete(place);
     }
@@ -118,12 +125,12 @@ final class SlotDisks {
   }
 
   /**
-   * Returns the disk for a task that is about to start.
+   * Returns the writable files (the disk) for a task that is about to start. In a Compose project,
+   * the task normally takes over the disk of the task that it replaces.
    *
-   * @param own the task's own folder, which holds the disk of a task that has no slot to keep it
-   *     for
+   * @param own the task's own folder, which holds the disk if it is not kept for a later task
    * @param hasDataFolder whether the program declares a data folder
-   * @param kill kills the task, also before its process has started
+   * @param kill kills the task, even if its process has not started yet
    */
   Disk claim(TaskContext task, Path own, boolean hasDataFolder, Runnable kill) throws IOException {
     if (!ComposeProject.includes(task.service()) || task.service().mode().isJob()) {

@@ -41,9 +41,10 @@ final class TaskPaths {
   }
 
   /**
-   * Creates the mounts, and adds the variables that say where they are. Blocks.
+   * Creates the task's mounts, and adds the environment variables {@code SWARM_ROOT_DIR} and {@code
+   * SWARM_MOUNTS}, which give their locations on this machine. This method blocks.
    *
-   * @param commands the scripts of the image's commands, by path
+   * @param commands the scripts of the image's commands, keyed by container path
    */
   void prepare(Map<String, String> env, Map<String, Path> commands, List<String> dataFolders)
       throws IOException {
@@ -89,7 +90,10 @@ final class TaskPaths {
     return files.root().resolve(Path.of("/").relativize(Path.of(path).normalize()));
   }
 
-  /** Returns the real folder behind a path of the container that a mount covers. */
+  /**
+   * Returns the path on this machine, with symbolic links resolved, for a container path that is
+   * inside a mount.
+   */
   Path real(String path) throws IOException {
     Path place = Path.of(withPaths(path));
     return Files.exists(place) ? place.toRealPath() : place;

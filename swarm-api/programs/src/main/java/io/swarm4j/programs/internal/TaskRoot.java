@@ -16,11 +16,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder in which each mount of a task is a link at the path that it would have in a container.
+ * A folder that imitates the file system of a task's container. Each mount of the task is a
+ * symbolic link at the path that it would have in the container.
  *
- * <p>A mount inside a writable volume is a link in that volume. Any other source with mounts below
- * it is the user's folder and is not written to: a folder with a link to each of its entries takes
- * its place. The root can be left over from the task's predecessor. Not thread-safe; blocks.
+ * <p>Nested mounts are handled in two ways. If the outer mount is a writable volume, the link for
+ * the inner mount is created in that volume. Any other outer mount is the user's folder and must
+ * not be modified, so it is represented by a new folder with a link to each of its entries.
+ *
+ * <p>The folder can be left over from the task that this task replaces. This class is not
+ * thread-safe, and its methods block.
  */
 final class TaskRoot {
   private final Path folder;
@@ -37,9 +41,10 @@ final class TaskRoot {
   }
 
   /**
-   * Links each target to its source.
+   * Creates a symbolic link for each mount of the task, from the mount's target path in the task's
+   * root folder to its source on this machine.
    *
-   * @param volumes the targets whose sources are writable volumes
+   * @param volumes the mount targets whose sources are writable volumes
    */
   void link(Map<String, Path> sources, Set<String> volumes) throws IOException {
     Files.createDirectories(folder);
@@ -85,7 +90,8 @@ final class TaskRoot {
   }
 
   /**
-   * Makes a place a real folder, with a link to each entry of the folder that a mount shows there.
+   * Turns {@code place} into a real folder that has a symbolic link to each entry of {@code shown},
+   * which is the folder that a mount makes visible at that path.
    */
   private static void mirror(Path place, @Nullable Path shown) throws IOException {
     if (Files.isSymbolicLink(place)) {
@@ -97,7 +103,8 @@ final class TaskRoot {
     }
     for (Path link : entries(place)) {
       if (Files.isSymbolicLink(link) && !Files.exists(link)) {
-        Files.delete(link); // its source was removed since the last task
+        // Deletes a dangling link, whose source was removed after the previous task.
+        Files.delete(link);
       }
     }
     for (Path entry : entries(shown)) {

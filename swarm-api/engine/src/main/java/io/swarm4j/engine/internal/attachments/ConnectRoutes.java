@@ -236,7 +236,8 @@ public final class ConnectRoutes {
 
   private static boolean isTask(ObjectNode container) {
     JsonNode task = container.at("/Config/Labels").path(EngineListing.TASK_LABEL);
-    // A copy of a task's container has the same labels, but another name.
+    // Checks the name too, because a copy of a task's container has the same labels but another
+    // name.
     return task.isTextual() && name(container).endsWith("." + task.asText());
   }
 

@@ -82,7 +82,8 @@ public final class GuestRoutes {
       return engine.answer(call);
     }
     ContainerAttachments.dropNameServerOfNode(
-        // The request may have been copied from another container's configuration.
+        // Removes the node's DNS server, because the request may have been copied from another
+        // container's configuration.
         body, body.path("Labels"));
     NodeSeat seat = access.seat();
     Guests.Place place =

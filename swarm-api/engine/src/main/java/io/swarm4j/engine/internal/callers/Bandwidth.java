@@ -185,8 +185,8 @@ final class Bandwidth {
       whenReady(ready::countDown);
       try {
         while (!ended && !ready.await(1, TimeUnit.SECONDS)) {
-          // Poll the flag, because the timer that signals readiness is dropped if the API is
-          // closed.
+          // Checks every second whether the stream has ended, because the timer that signals
+          // readiness is dropped if the API is closed.
         }
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();

@@ -58,7 +58,7 @@ final class OpenStreams {
         grant, (same, sinks) -> sinks.remove(sink) && sinks.isEmpty() ? null : sinks);
   }
 
-  /** Returns the grants that currently have open streams. */
+  /** Returns each pair of credential and caller identity that currently has open streams. */
   synchronized List<Grant> grants() {
     return new ArrayList<>(streams.keySet());
   }

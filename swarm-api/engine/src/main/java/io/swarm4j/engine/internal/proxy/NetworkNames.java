@@ -90,7 +90,8 @@ public final class NetworkNames {
             options.remove(GuestServices.LABEL);
           }
           String address = known.path("IPAddress").asText();
-          // The engine may report a MAC address that the data plane has since replaced.
+          // Derives the MAC address from the IP address, because the container engine may report a
+          // MAC address that the data plane has since replaced.
           if (!address.isEmpty()) {
             known.put("MacAddress", KernelDocker.linkAddress(Ip.parse(address)));
           }

@@ -182,7 +182,8 @@ public final class ContainerRoutes {
         && (filters.matches("name", containers.name(task))
             || filters.matches("name", "/" + containers.name(task)))
         && filters.any("ancestor", image -> isOf(container.image(), image))
-        && !filters.has("annotation") // The containers of tasks have no annotations.
+        // An annotation filter never matches, because the containers of tasks have no annotations.
+        && !filters.has("annotation")
         && filters.is("status", state)
         && filters.is("exited", String.valueOf(exit == null ? 0 : exit))
         && filters.is("health", verdict)

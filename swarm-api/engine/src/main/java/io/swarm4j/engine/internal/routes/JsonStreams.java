@@ -78,7 +78,8 @@ final class JsonStreams {
 
   private static byte[] progress(ObjectNode report) {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    // The report's only array lists the deleted objects. Its numeric fields have no elements.
+    // Iterates over the elements of all fields of the prune report. Only the array of deleted
+    // objects has elements, because the other fields are numbers.
     for (JsonNode deleted : report) {
       for (JsonNode name : deleted) {
         lines.writeBytes(

@@ -157,7 +157,7 @@ public final class ServiceRoutes {
     String rollback = call.query().get("rollback", "");
     if (rollback.equals("previous")) {
       return swarm.services().rollbackAsync(id, version).thenApply(service -> updated(List.of()));
-      // Version 29 of the docker CLI sends "none".
+      // Treats "none", which version 29 of the docker CLI sends, like an absent parameter.
     } else if (!rollback.isEmpty() && !rollback.equals("none")) {
       throw new ApiException(400, "unrecognized rollback option " + rollback);
     }

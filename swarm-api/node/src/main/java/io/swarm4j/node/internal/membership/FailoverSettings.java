@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the swarm's failover time to the longest value with which any manager was started. A shorter
- * time could not be met, because that manager's election timeout is derived from its own value.
+ * Sets the swarm's failover time, within which tasks move off a lost node, to the longest value
+ * with which any manager was started. A shorter time could not be met, because that manager's
+ * election timeout is derived from its own value.
  *
  * <p>A swarm without a failover time gets one as soon as all managers have the setting. A rolling
  * restart can therefore introduce or change the failover time.

@@ -45,8 +45,8 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   private static final NetworkId ROUTERS = new NetworkId(0, 2);
 
   /**
-   * The interest of a worker that has no data plane of its own, and therefore needs no network
-   * state.
+   * The selection for a worker node that has no data plane of its own, and therefore needs no
+   * network state.
    */
   static final NetworkInterest NONE = new NetworkInterest(Set.of(), List.of(), false);
 
@@ -145,7 +145,12 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
     return Set.copyOf(topics);
   }
 
-  /** Returns whether the worker needs the object, given the object's topics. */
+  /**
+   * Returns whether the worker node's data plane needs the object.
+   *
+   * @param itsTopics the subscription keys under which the object is published, which are usually
+   *     network ids
+   */
   boolean includes(StoreObject object, Set<NetworkId> itsTopics) {
     if (object instanceof Network network) {
       return topics.contains(network.id())

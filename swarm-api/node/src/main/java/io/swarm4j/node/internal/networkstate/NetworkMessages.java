@@ -40,7 +40,8 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   static final int PART = 1000;
 
   /**
-   * Returns the first messages of a new session. Only the buckets whose checksums differ are sent.
+   * Returns the first network state messages of a worker node's new session. The objects are
+   * divided into buckets, and only the buckets whose checksums differ from the worker's are sent.
    * The objects that all workers share come first, followed by the additions for this worker.
    *
    * @param known the checksums of the state that the worker has from an earlier session, or null if
@@ -76,8 +77,8 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   /**
-   * Returns the messages that apply the updates to a worker and switch the worker from its {@code
-   * former} interest to the current interest.
+   * Returns the messages that apply the updates to a worker node whose needed part of the network
+   * state has changed. {@code former} selects the part that the worker had before.
    */
   List<FromManager> changeFrom(NetworkInterest former, List<Update> updates) {
     return messages(steps(former, candidates(former, updates)), true);

@@ -171,7 +171,8 @@ public final class NetworkStatePublisher {
   }
 
   /**
-   * Sends a publication to the workers that it affects, and returns the number of these workers.
+   * Sends a set of network state updates to the worker nodes that it affects, and returns the
+   * number of these nodes.
    */
   private int send(Publication publication) {
     Set<NetworkSubscription> told = new HashSet<>();
@@ -221,12 +222,12 @@ public final class NetworkStatePublisher {
   }
 
   /**
-   * Recomputes a worker's interest and, if the interest has changed, sends the worker the objects
-   * that it now needs.
+   * Recomputes which part of the network state a worker node needs and, if that has changed, sends
+   * the worker the objects that it now needs.
    *
-   * @param unsent the publication that the worker has not been sent yet, or null if the worker has
-   *     been sent nothing so far
-   * @return whether the interest has changed, in which case the worker is now up to date
+   * @param unsent the set of updates that the worker has not been sent yet, or null if the worker
+   *     has been sent nothing so far
+   * @return whether the needed part has changed, in which case the worker is now up to date
    */
   private boolean reconsider(NetworkSubscription subscription, @Nullable Publication unsent) {
     View view = table == null ? views.get() : table.view();

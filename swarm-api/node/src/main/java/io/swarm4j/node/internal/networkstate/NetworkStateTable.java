@@ -28,8 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network state as it was last published, indexed by topic and by checksum bucket. Each object
- * is projected and encoded once, however many workers receive it. This class is not thread-safe.
+ * The network state as it was last sent to the worker nodes. It is indexed by topic (the key to
+ * which workers subscribe, usually a network id) and by checksum bucket. Each object is reduced to
+ * the needed fields and encoded once, however many workers receive it. This class is not
+ * thread-safe.
  */
 final class NetworkStateTable {
   private final List<Map<Id, Row>> buckets =
@@ -66,8 +68,10 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the encoded object as a worker with the given interest receives it, or null if the
+     * Returns the encoded object in the form in which a worker node receives it, or null if the
      * worker does not need the object.
+     *
+     * @param interest the part of the network state that the worker needs
      */
     @Nullable Encoded seenBy(NetworkInterest interest) {
       if (!interest.includes(object, topics)) {
@@ -93,8 +97,8 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns whether this update changes the topics of a service, and thus the set of workers that
-     * receive the service.
+     * Returns whether this update changes the set of worker nodes that receive a service, by
+     * changing the keys (topics) under which the service is published.
      */
     boolean movesService() {
       return before != null
@@ -104,8 +108,8 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the change as seen by a worker whose interest is {@code former} before the update and
-     * {@code next} after it.
+     * Returns the change as one worker node sees it. The worker needs the part {@code former} of
+     * the network state before the update, and the part {@code next} after it.
      */
     Step seenBy(NetworkInterest former, NetworkInterest next) {
       return new Step(
@@ -123,9 +127,9 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the topics whose subscribers may see a difference. If only a node's network
-     * attachments have changed, the result contains just the affected networks, so that workers on
-     * other networks are not notified.
+     * Returns the topics (subscription keys, usually network ids) of the worker nodes to which this
+     * update may make a difference. If only a node's network attachments have changed, the result
+     * contains just the affected networks, so that workers on other networks are not notified.
      */
     Set<NetworkId> audience() {
       if (before != null

@@ -53,11 +53,11 @@ public final class NetworkSubscription {
   }
 
   /**
-   * Switches the worker to a new interest, and sends the changes that bring the worker up to date
-   * under that interest.
+   * Changes the part of the network state that the worker node subscribes to, and sends the changes
+   * that bring the worker up to date with the new part.
    *
-   * @param unsent the table's latest publication, which the worker has not been sent yet, or null
-   *     if the worker has been sent nothing so far
+   * @param unsent the table's latest set of updates, which the worker has not been sent yet, or
+   *     null if the worker has been sent nothing so far
    */
   void changeTo(NetworkInterest next, NetworkStateTable table, @Nullable Publication unsent) {
     NetworkMessages messages = new NetworkMessages(table, next, resumable);

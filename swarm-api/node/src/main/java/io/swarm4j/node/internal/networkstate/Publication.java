@@ -20,7 +20,10 @@ final class Publication {
   private final TopicIndex<Update> updates = new TopicIndex<>();
   private final Map<NetworkMessages, List<FromManager>> made = new HashMap<>();
 
-  /** The topics of all updated objects. A worker's other topics have no effect on its messages. */
+  /**
+   * The topics (subscription keys, usually network ids) of all updated objects. A worker node's
+   * subscriptions to other topics have no effect on its messages.
+   */
   private final Set<NetworkId> deciding = new HashSet<>();
 
   private final boolean hasNetworks;
@@ -59,8 +62,8 @@ final class Publication {
   }
 
   /**
-   * Removes the parts of an interest that are irrelevant to this publication, so that more workers
-   * can share the same messages.
+   * Reduces a worker node's subscription to the parts that matter for this update, so that more
+   * workers can share the same messages.
    */
   private NetworkInterest narrowed(NetworkInterest interest) {
     Set<NetworkId> topics = new HashSet<>(interest.topics());

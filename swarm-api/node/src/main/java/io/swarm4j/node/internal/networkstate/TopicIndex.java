@@ -29,12 +29,18 @@ final class TopicIndex<T> {
     }
   }
 
-  /** Returns the topics that have at least one member. */
+  /**
+   * Returns the topics (subscription keys, usually network ids) under which at least one item is
+   * indexed.
+   */
   Set<NetworkId> topics() {
     return byTopic.keySet();
   }
 
-  /** Returns the members of all given topics, without duplicates. */
+  /**
+   * Returns the items that are indexed under any of the given topics (subscription keys, usually
+   * network ids), without duplicates.
+   */
   List<T> find(Set<NetworkId> topics) {
     Set<T> found = new LinkedHashSet<>();
     topics.forEach(topic -> found.addAll(byTopic.getOrDefault(topic, Set.of())));

@@ -119,7 +119,8 @@ public final class AutolockReconciler {
 
   private void locked(@Nullable Payload key, @Nullable Boolean news, @Nullable Throwable failure) {
     if (failure instanceof RejectedExecutionException) {
-      return; // The manager is shutting down.
+      // Does not retry, because the executor rejects work only when the manager is shutting down.
+      return;
     }
     if (failure != null) {
       LOG.error(

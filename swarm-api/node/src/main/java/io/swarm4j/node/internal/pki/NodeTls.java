@@ -291,7 +291,8 @@ public final class NodeTls {
   private static final class JudgedLater extends Judge {
     @Override
     void judge(X509Certificate[] chain) {
-      // The handshake succeeds, so that a rejected caller can be told the reason.
+      // Accepts every certificate, so that the handshake succeeds and a rejected caller can be told
+      // the reason.
     }
   }
 

@@ -236,7 +236,7 @@ final class RelayClient implements AutoCloseable {
 
     private void unbound(Channel failed, Throwable cause) {
       if (listener != failed) {
-        return; // The listener was closed before the bind completed.
+        return; // Ignores the failure, because the listener was closed before the bind completed.
       }
       listener = null;
       if (!warned) {

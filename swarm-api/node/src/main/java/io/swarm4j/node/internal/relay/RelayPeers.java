@@ -115,7 +115,7 @@ final class RelayPeers implements AutoCloseable {
     loop.schedule(PERIOD, this::care);
     NodeCredentials present = own.credentials();
     if (present.equals(used)) {
-      // gRPC's reconnect backoff would otherwise grow to minutes.
+      // Resets gRPC's reconnect backoff, which would otherwise grow to minutes.
       channels.values().forEach(ManagedChannel::resetConnectBackoff);
       return;
     }
@@ -129,7 +129,7 @@ final class RelayPeers implements AutoCloseable {
   private void end(@Nullable ManagedChannel channel) {
     if (channel != null) {
       watched.remove(channel);
-      channel.shutdown(); // Calls in progress continue.
+      channel.shutdown(); // Shuts the channel down gracefully, so that calls in progress continue.
     }
   }
 

@@ -99,7 +99,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   private void dropOldest() {
     Waiting oldest = waiting.removeFirst();
     oldest.expiry().cancel(false);
-    // Netty also closes a channel this way if the channel has no event loop yet.
+    // Closes the channel forcibly, as Netty itself does with a channel that has no event loop yet.
     oldest.connection().unsafe().closeForcibly();
   }
 

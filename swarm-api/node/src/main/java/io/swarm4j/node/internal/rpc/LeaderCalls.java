@@ -171,7 +171,7 @@ public final class LeaderCalls implements AutoCloseable {
     @SuppressWarnings("CollectionUndefinedEquality") // a try is equal to itself only
     private void step() {
       if (answer.isDone()) {
-        return; // The call was cancelled.
+        return; // Stops trying managers, because the call was cancelled.
       }
       HostPort target = next.poll();
       while (target != null && !tried.add(target)) {

@@ -185,7 +185,8 @@ public final class ManagerClient implements AutoCloseable {
     var unused =
         answer.whenComplete(
             (value, failure) -> {
-              // gRPC holds a request back until the connection is made, and would send it then.
+              // Cancels an abandoned call that is not connected yet, because gRPC would otherwise
+              // still send the request once the connection is made.
               if (answer.isCancelled() && channel.getState(false) != ConnectivityState.READY) {
                 call.cancel("the caller no longer waits", null);
               }

@@ -147,8 +147,9 @@ public record ManagerRpcService(
         || group.isAt(caller, request.raft())) {
       return CompletableFuture.completedFuture(null);
     }
-    // The caller's Raft member still responds at the old address. That is either a duplicate
-    // process, or the caller itself if its host has both addresses.
+    // Asks the process at the caller's old address, where the caller's Raft member still responds.
+    // That process is either a duplicate, which is rejected, or the caller itself if its host has
+    // both addresses.
     return peers
         .hasLeft(known.address(), request)
         .thenAccept(

@@ -318,16 +318,19 @@ public final class NodeProtocol {
   }
 
   /**
-   * What a request did to the state that another manager has.
+   * A follower's request that the leader commit the changes which the follower has computed on its
+   * own replica of the state.
    *
-   * @param base revision of the state that it was run on
-   * @param changes what it became, its revision being {@code base + 1}
-   * @param expected for each put and delete in that order, the version of the object that it
-   *     replaces; 0 for none
-   * @param number tells it from all other requests; the same when it is sent again
-   * @param premises all that a transaction has read; null for another request
-   * @param reads what the request has read; an earlier version sends none, and skips them as a
-   *     leader
+   * @param base the revision of the state from which the changes were computed
+   * @param changes the computed changes, as a log entry with the revision {@code base + 1}
+   * @param expected the version of the object that each change replaces, or 0 if there is no such
+   *     object; the puts come first, followed by the deletes
+   * @param number the id that distinguishes this request from all others; it stays the same when
+   *     the request is resent
+   * @param premises the versions of everything that a user's transaction has read, or null if the
+   *     request is not such a transaction
+   * @param reads the reads that the request has made; a follower of an earlier version sends none,
+   *     and a leader of an earlier version ignores them
    */
   public record WriteRequest(
       long base,

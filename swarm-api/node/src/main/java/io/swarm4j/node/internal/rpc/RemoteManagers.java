@@ -39,8 +39,8 @@ public final class RemoteManagers implements Managers {
   private final Consumer<FromManager> news;
 
   /**
-   * The checksums of the network state that has been passed to {@code news}, or null if a leader
-   * cannot resume from that state.
+   * The checksums of the network state that this node has received from leaders and passed to the
+   * listener {@code news}, or null if a leader cannot resume from that state.
    */
   private @Nullable StateChecksums checksums;
 
