@@ -149,8 +149,8 @@ public interface Admission {
    */
   interface Restricted extends Admission {
     /**
-     * Returns a copy of this profile that applies only to named scopes. The platform's own services
-     * in the default scope can then have any privileges.
+     * Returns a copy of this profile that applies only to the scopes of tenants. The platform's own
+     * services in the default scope can then have any privileges.
      *
      * @return the modified copy
      */

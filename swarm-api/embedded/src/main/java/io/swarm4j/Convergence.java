@@ -79,7 +79,7 @@ public sealed interface Convergence {
   /**
    * The outcome when the swarm makes no further progress until you act. This happens when too many
    * tasks have failed during an update, when all restart attempts are used up, or when a service
-   * that this service depends on has failed permanently. It also happens when a release {@linkplain
+   * that this service depends on has failed permanently. It also happens when an update {@linkplain
    * #isHeld is waiting to be promoted}.
    *
    * @param service the service

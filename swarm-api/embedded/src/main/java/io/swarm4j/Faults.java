@@ -198,9 +198,9 @@ public interface Faults {
   List<Event> timeline();
 
   /**
-   * Returns a message for each network fault that has ended without meeting a connection between
-   * its two sides, oldest first. Such a fault has usually named the wrong sides. The messages are
-   * also logged as warnings.
+   * Returns a message for each network fault that has ended without affecting any connection,
+   * oldest first. This usually means that the test has named the wrong nodes or services as the
+   * fault's two sides. The messages are also logged as warnings.
    *
    * @since 0.5.0
    */

@@ -63,14 +63,14 @@ public interface Jobs {
    * Runs a job once, waits for the run to end, and returns its {@linkplain #result result}. You can
    * call this method on any manager.
    *
-   * <p>If the job has reached its limit of concurrent runs, the call waits for its turn. The call
+   * <p>If the job has reached its limit of concurrent runs, the call waits in a queue. The call
    * starts only one run, even if the leader changes in the meantime. If the node of the run's task
    * is lost, the task is repeated on another node.
    *
    * @param job the id, name or unique id prefix of the job
    * @param parameters the parameters of the run, by name; the values may total 4 KiB and are not
    *     expanded as templates
-   * @param timeout how long to wait for the result, including the wait for a turn
+   * @param timeout how long to wait for the result, including the time in the queue
    * @return the result of the run, or an empty string if the job has not set a result
    * @throws io.swarm4j.model.InvalidSpecException if the service is not a job, or if the parameters
    *     are unknown, missing or too large
@@ -90,7 +90,8 @@ public interface Jobs {
    * @param job the id, name or unique id prefix of the job
    * @param parameters the parameters of the run, by name; the values may total 4 KiB and are not
    *     expanded as templates
-   * @param timeout how long to wait for the result, including the wait for a turn
+   * @param timeout how long to wait for the result, including any time that the call is queued
+   *     behind other runs
    * @return a stage that completes with the result of the run, or an empty string if the job has
    *     not set a result
    */

@@ -35,7 +35,7 @@ public interface Lease {
 
   /**
    * Blocks until the lease ends. Call this method if other threads do the actual work, so that the
-   * worker's code does not return early.
+   * code that received the lease does not return early.
    *
    * @throws InterruptedException if the thread is interrupted for a reason other than the end of
    *     the lease

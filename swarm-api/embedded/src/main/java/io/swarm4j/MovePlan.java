@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * rebalanced. {@link Nodes#plan}, {@link Nodes#planDrain} and {@link Rebalance#plan} create such
  * plans.
  *
- * <p>As for a {@link ServicePlan}, the engine simulates the change on a copy of the current state,
+ * <p>As for a {@link ServicePlan}, the swarm simulates the change on a copy of the current state,
  * in virtual time, and assumes that nodes respond immediately.
  *
  * @param node the id of the node that changes, or null for a rebalancing

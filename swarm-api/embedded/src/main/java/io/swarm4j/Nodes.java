@@ -252,8 +252,9 @@ public interface Nodes {
    * Removes a worker node from the swarm. If the node runs in this JVM, it is also stopped.
    *
    * @param node the id, host name or unique id prefix of the node
-   * @param force whether to remove the node even if it is ready; with force, the replacements of
-   *     the node's fenced tasks also start without waiting for the old tasks' leases to expire
+   * @param force whether to remove the node even if it is ready; with force, the node's fenced
+   *     tasks (tasks that run only while they hold a lease) are also replaced without waiting for
+   *     their leases to expire
    * @throws io.swarm4j.model.NotFoundException if there is no such node
    * @throws io.swarm4j.model.ConflictException if the node is a manager, or if it is ready and
    *     {@code force} is false

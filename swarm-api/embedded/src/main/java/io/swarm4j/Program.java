@@ -126,7 +126,7 @@ public final class Program {
    * @since 0.5.0
    */
   public static Program standIn(String image) {
-    ContainerSpec.of(image); // refuses a malformed name
+    ContainerSpec.of(image); // This call only validates the image name.
     return ProgramImages.standIn(ImageNames.normalized(image))
         .map(Program::new)
         .orElseThrow(
@@ -138,7 +138,10 @@ public final class Program {
                         + " supports, such as postgres"));
   }
 
-  /** With the arguments for services that give none. */
+  /**
+   * Returns a copy of this program with default arguments, which are used for services that do not
+   * specify their own.
+   */
   public Program withArgs(String... args) {
     return new Program(spec.withArgs(List.of(args)));
   }
@@ -209,13 +212,16 @@ public final class Program {
   }
 
   /**
-   * Returns this program with one more folder in which it keeps data, like {@code VOLUME} in a
-   * Dockerfile. By default, a program has no data folder.
+   * Returns a copy of this program with one more folder in which it keeps data, like {@code VOLUME}
+   * in a Dockerfile. By default, a program has no data folder.
    *
-   * <p>The path is replaced by a real folder in the program's arguments and variables. That folder
-   * is inside the service's mount if a mount covers the path, and an anonymous volume otherwise. In
-   * a file with Compose's meaning, the anonymous volume survives restarts and updates, and a task
-   * is killed before its successor starts in the same folder.
+   * <p>Wherever the path occurs in the program's arguments and variables, it is replaced by a real
+   * folder. That folder is inside the service's mount if a mount covers the path, and is an
+   * anonymous volume otherwise.
+   *
+   * <p>If the service comes from a file that is interpreted as {@code docker compose} does, the
+   * anonymous volume survives restarts and updates. A task is then killed before its replacement
+   * starts in the same folder.
    *
    * @param path the absolute path that the folder has in the image, such as {@code /data}
    * @throws io.swarm4j.model.InvalidSpecException if the path is not absolute and normalized
@@ -235,12 +241,13 @@ public final class Program {
   }
 
   /**
-   * Returns this program with a declaration of whether it only accepts connections, as a database
+   * Returns a copy of this program that declares whether it only accepts connections, as a database
    * does. The default is false.
    *
-   * <p>A network {@linkplain Faults fault} is refused if a native program could cross it. For a
-   * program that only accepts connections, the hosts and ports in its arguments and variables are
-   * no reason for that. A connection that the program has opened all the same still is.
+   * <p>Injecting a network {@linkplain Faults fault} is rejected if a native program could bypass
+   * the fault. Normally, the hosts and ports in the program's arguments and variables count as
+   * connections that it could open. For a program that only accepts connections, they are ignored.
+   * A connection that the program has actually opened still causes the rejection.
    *
    * @since 0.5.0
    */
@@ -274,7 +281,10 @@ public final class Program {
     }
   }
 
-  /** With the signal that asks it to end, for services that name none; by default SIGTERM. */
+  /**
+   * Returns a copy of this program with the signal that asks it to stop. The signal is used for
+   * services that do not specify their own. The default is SIGTERM.
+   */
   public Program withStopSignal(String signal) {
     ContainerSpec.of("program").withStopSignal(signal); // This call only validates the signal.
     return new Program(spec.withStopSignal(signal));

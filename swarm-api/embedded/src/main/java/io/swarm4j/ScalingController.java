@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the {@link Autoscaler} as a controller of the policy records. The controller samples
- * the load of each service periodically and keeps its observations only in memory, so a new leader
- * starts the calm period again before it scales down.
+ * Implements the {@link Autoscaler} as a controller that is called for each stored scaling policy.
+ * The controller samples the load of each service periodically and keeps its observations only in
+ * memory. A new leader therefore waits for the policy's whole calm period again before it scales
+ * down.
  */
 final class ScalingController implements Controller {
   private static final Logger LOG = LoggerFactory.getLogger(ScalingController.class);
@@ -115,7 +116,7 @@ final class ScalingController implements Controller {
   private static @Nullable Decision decide(
       Policy policy, Service service, int replicas, Services services, Observation seen) {
     if (replicas == 0) {
-      return null; // The owner has stopped the service on purpose.
+      return null; // Does not scale the service, because its owner has stopped it on purpose.
     }
     int bounded = bounded(policy, replicas);
     if (bounded < replicas) {
@@ -163,7 +164,7 @@ final class ScalingController implements Controller {
 
   /**
    * Returns the highest replica count up to {@code wanted} that quotas and admission hooks allow.
-   * The count is found by a binary search over plans.
+   * The count is found by a binary search that tries each candidate in a dry run.
    */
   private static int admitted(
       Services services, Service service, int present, int wanted, Observation seen) {
@@ -197,8 +198,9 @@ final class ScalingController implements Controller {
     private final ServiceId service;
 
     /**
-     * The peaks of the wanted replica count, ordered by increasing time and decreasing count. The
-     * first element is therefore the maximum of the calm period.
+     * The recent peaks of the wanted replica count, ordered by increasing time and decreasing
+     * count. The first element is therefore the maximum within the calm period (the delay before
+     * scaling down).
      */
     private final ArrayDeque<Wanted> peaks = new ArrayDeque<>();
 

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A prediction of what applying a service spec would do, as {@link Services#plan} returns it. The
- * engine simulates the change on a copy of the current state, in virtual time, and assumes that
+ * swarm simulates the change on a copy of the current state, in virtual time, and assumes that
  * nodes respond immediately.
  *
  * <p>The predicted times include the delays and monitoring periods of the update policy. The

@@ -154,7 +154,7 @@ public interface Services {
    * change, which tasks would start and stop, when and where they would do so, how few tasks would
    * be running in the meantime, and the outcome.
    *
-   * <p>The engine simulates the change on a copy of the current state, in virtual time. The
+   * <p>The swarm simulates the change on a copy of the current state, in virtual time. The
    * simulation occupies the calling thread for as long as the managers would need to process the
    * change.
    *
@@ -299,8 +299,8 @@ public interface Services {
   }
 
   /**
-   * Promotes the held release of a service asynchronously. See {@link #promote} for the details and
-   * the possible failures.
+   * Lets a service update that is on hold (a held release) proceed, asynchronously. See {@link
+   * #promote} for the details and the possible failures.
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the updated service
@@ -310,15 +310,16 @@ public interface Services {
   }
 
   /**
-   * Aborts a release that is held for jobs, canary tasks or approval. The canaries are stopped, and
-   * the service returns to the spec that it had before the release, without restarting the tasks of
-   * that spec. A job that the release has already started runs to completion.
+   * Aborts a service update that is on hold, waiting for jobs, canary tasks or approval. The
+   * canaries are stopped, and the service returns to the spec that it had before the update,
+   * without restarting the tasks of that spec. A job that the update has already started runs to
+   * completion.
    *
    * @param service the id, name or unique id prefix of the service
    * @return the updated service
    * @throws io.swarm4j.model.NotFoundException if there is no such service
-   * @throws ConflictException if the service has no held release, or if the held release is the
-   *     service's first
+   * @throws ConflictException if no update of the service is on hold, or if the service's first
+   *     spec is on hold
    */
   default Service abort(String service) {
     throw new UnsupportedOperationException("abort");

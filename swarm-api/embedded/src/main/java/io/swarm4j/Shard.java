@@ -1,8 +1,9 @@
 package io.swarm4j;
 
 /**
- * The lease on one shard of a {@linkplain Workers.Builder#sharded sharded worker}, whose work is
- * divided into a fixed number of parts. The fencing tokens increase separately for each shard.
+ * The lease on one shard of {@linkplain Workers.Builder#sharded sharded work}, which is application
+ * code whose work is divided into a fixed number of parts. The fencing tokens increase separately
+ * for each shard.
  */
 public interface Shard extends Lease {
 

@@ -99,8 +99,8 @@ public final class SimulatedSwarm implements AutoCloseable {
    * Runs the simulation for a span of virtual time.
    *
    * @param span the virtual time to advance
-   * @throws io.swarm4j.sim.InvariantViolation if an invariant of the engine is violated during that
-   *     time
+   * @throws io.swarm4j.sim.InvariantViolation if an invariant of the orchestrator is violated
+   *     during that time
    */
   public void pass(Duration span) {
     cluster.pass(span);

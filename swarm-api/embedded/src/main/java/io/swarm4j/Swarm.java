@@ -953,10 +953,10 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Declares singleton, sharded, scheduled and on-request workers on every node. The services and
-     * jobs of these workers exist when {@link #start} returns.
+     * Declares the application's singletons, shards, scheduled jobs and on-request jobs on every
+     * node. The corresponding services and jobs exist when {@link #start} returns.
      *
-     * @param declared the workers
+     * @param declared the singletons, shards and jobs
      * @return this builder
      */
     public Builder declare(Workers declared) {

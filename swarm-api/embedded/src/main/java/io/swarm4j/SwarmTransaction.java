@@ -98,9 +98,9 @@ public interface SwarmTransaction {
   /**
    * Creates or updates a service, as {@link Services#apply(ServiceSpec)} does.
    *
-   * <p>In {@link Swarm#transact}, each request id counts as a new request, so this method also
-   * retries a release that was aborted or rolled back. In a controller, it does not retry such a
-   * release.
+   * <p>If an update to the same spec was aborted or rolled back earlier, this method starts that
+   * update again when it is called in {@link Swarm#transact}, where each request id counts as a new
+   * request. In a controller, it does not start such an update again.
    *
    * @param spec the desired description of the service
    * @return a handle through which the service can be given an owner

@@ -65,14 +65,14 @@ public interface SwarmVolumes {
   CompletionStage<Void> releaseAsync(String volume);
 
   /**
-   * {@linkplain #release Releases} a volume and also deletes its data. The volume's node deletes
-   * the data within two heartbeats or, if it is down, when it returns. A new task that mounts the
-   * volume on that node waits until the data has been deleted.
+   * {@linkplain #release Removes the swarm's record} of a volume and also deletes the volume's
+   * data. The volume's node deletes the data within two heartbeats or, if it is down, when it
+   * returns. A new task that mounts the volume on that node waits until the data has been deleted.
    *
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @throws io.swarm4j.model.NotFoundException if there is no such volume
-   * @throws io.swarm4j.model.ConflictException if the volume cannot be released, for example
-   *     because a task uses it
+   * @throws io.swarm4j.model.ConflictException if the record cannot be removed, for example because
+   *     a task uses the volume
    */
   default void delete(String volume) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());

@@ -110,7 +110,7 @@ public final class Workers implements RuntimeFactory {
   }
 
   /**
-   * The code of a worker that runs on request and returns a result to the caller of {@link
+   * The application code of a job that runs on request and returns a result to the caller of {@link
    * Jobs#call}.
    */
   @FunctionalInterface
@@ -128,7 +128,7 @@ public final class Workers implements RuntimeFactory {
   }
 
   /**
-   * Collects the workers of an application.
+   * Collects the declared workers of an application, which are its singletons, shards and jobs.
    *
    * <p>The name of a worker must be a DNS label, like the name of any service, and must be unique
    * regardless of case. Each method validates its arguments immediately, and throws an {@link
@@ -143,9 +143,9 @@ public final class Workers implements RuntimeFactory {
     private Builder() {}
 
     /**
-     * Sets the version of the application, which decides whose declaration applies while instances
-     * declare a worker differently. The declaration with the highest version applies. By default
-     * there is no version, and the declaration that the swarm encountered last applies.
+     * Sets the version of the application. While instances of the application declare the same
+     * singleton, shards or job differently, the declaration with the highest version applies. By
+     * default there is no version, and the declaration that the swarm encountered last applies.
      *
      * @param newVersion numbers separated by dots, such as {@code 1.4.0}; a suffix such as {@code
      *     -rc1} is ignored
@@ -165,12 +165,12 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Adds a worker that runs on only one member of the cluster at a time. The code should work for
-     * as long as its lease is held, and its thread is interrupted when the lease ends. If the code
-     * returns or throws an exception earlier, it is restarted, with delays of up to 30 seconds
-     * after repeated failures.
+     * Adds a singleton, which is application code that runs on only one member of the cluster at a
+     * time. The code should work for as long as its lease is held, and its thread is interrupted
+     * when the lease ends. If the code returns or throws an exception earlier, it is restarted,
+     * with delays of up to 30 seconds after repeated failures.
      *
-     * @param name the name of the worker and of its service
+     * @param name the name of the singleton and of its service
      * @param code the work to do
      * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use
@@ -180,10 +180,11 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Adds a worker whose work is divided into a fixed number of shards. The shards are spread over
-     * the members of the cluster, and each shard runs like a {@linkplain #singleton singleton}.
+     * Adds application code whose work is divided into a fixed number of shards. The shards are
+     * spread over the members of the cluster, and each shard runs like a {@linkplain #singleton
+     * singleton}.
      *
-     * @param name the name of the worker and of its service
+     * @param name the name of the service that runs the shards
      * @param count the number of shards, from 1 to 1,024
      * @param code the work to do for one shard
      * @return this builder
@@ -211,11 +212,11 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Adds a worker that runs once in the cluster for each due time of a schedule. Runs never
+     * Adds a job whose code runs once in the cluster for each due time of a schedule. Runs never
      * overlap. Up to 100 runs that became due during an outage or during an earlier run are
      * executed afterwards. A run that throws an exception is not retried.
      *
-     * @param name the name of the worker and of its job
+     * @param name the name of the job
      * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
      *     Spring
      * @param zone the time zone of the schedule

@@ -179,7 +179,7 @@ final class ContainerLogReading implements AutoCloseable {
                 }
               });
     } else {
-      atEnd.run(); // The container was removed, or its log cannot be read.
+      atEnd.run(); // Ends the reading, because the container was removed or its log cannot be read.
     }
   }
 

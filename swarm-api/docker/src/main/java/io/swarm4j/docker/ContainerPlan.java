@@ -226,7 +226,8 @@ record ContainerPlan(
   private List<String> dropped() {
     List<String> names = new ArrayList<>(spec().privileges().capabilitiesDrop());
     if (context.scope() != null) {
-      // The engine still grants the capability if the spec adds it explicitly.
+      // Drops NET_RAW. The container engine still grants the capability if the spec adds it
+      // explicitly.
       names.add("NET_RAW");
     }
     return names;

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * container. The methods block.
  */
 final class ContainerProbes {
-  private static final int MAX_OUTPUT = 4096; // Docker keeps the same number of bytes.
+  // The number of bytes of a probe's output that are kept, as in Docker.
+  private static final int MAX_OUTPUT = 4096;
 
   private final DockerRuntime runtime;
   private final @Nullable TaskContext context;

@@ -145,7 +145,8 @@ final class ContainerRemovals {
       if (failure instanceof InterruptedException
           || failure instanceof RejectedExecutionException) {
         underWay.remove(id);
-        // The runtime is closing. The node's next run will find the container.
+        // Stops retrying, because the runtime is closing. The node's next run will find the
+        // container.
         gone.completeExceptionally(failure);
         return;
       }

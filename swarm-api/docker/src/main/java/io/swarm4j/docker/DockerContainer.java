@@ -232,7 +232,8 @@ final class DockerContainer extends SteppedContainer {
       if (refusal != null && isCreatedOnly(found)) {
         throw refusal;
       }
-      // The log can be followed only after the container has started.
+      // Lets log readers begin only now, because the log can be followed only after the container
+      // has started.
       readable.complete(Optional.of(found.getId()));
     } catch (RuntimeException failure) {
       runtime.startFailures().failed(fresh().task().serviceId(), failure);
@@ -243,7 +244,8 @@ final class DockerContainer extends SteppedContainer {
     if (pid != null && pid > 0) {
       TaskContext task = fresh();
       if (NetworkLookup.ofNode(task.task(), task.service())
-          // A predefined network such as "host" belongs to the node and must never be reconfigured.
+          // Skips a predefined network such as "host", which belongs to the node and must never be
+          // reconfigured.
           == null) {
         runtime.networking().started(task, pid);
       }

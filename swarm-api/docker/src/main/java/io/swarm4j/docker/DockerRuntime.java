@@ -223,7 +223,7 @@ public final class DockerRuntime implements Runtime {
   }
 
   /**
-   * Returns the labels by which this runtime finds the standalone container that a guest task
+   * Returns the labels by which this runtime finds the standalone container that a placeholder task
    * represents.
    */
   Map<String, String> labels(GuestContainer guest) {

@@ -123,8 +123,9 @@ final class EngineDescription {
       byType.get(type).forEach(name -> plugins.add(new Plugin(type, name.asText())));
     }
     if (engine.isPodman()) {
-      // Podman does not list json-file, its alias for k8s-file, or its host network. The swarm
-      // implements overlay networks on Podman's bridges.
+      // Adds the plugins that work with Podman although it does not list them. Podman accepts
+      // json-file as an alias for k8s-file and has a host network, and the swarm implements overlay
+      // networks on Podman's bridges.
       plugins.add(new Plugin("Log", "json-file"));
       plugins.add(new Plugin("Network", "host"));
       plugins.add(new Plugin("Network", "overlay"));

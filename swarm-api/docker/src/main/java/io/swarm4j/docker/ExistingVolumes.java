@@ -86,7 +86,8 @@ final class ExistingVolumes {
     if (!wantedDriver.equals(driver) && (complete || !wantedDriver.equals("local"))) {
       return "the driver " + driver + " instead of " + wantedDriver;
     }
-    // For a plugin's volume, only the engine that created it knows the options.
+    // Skips the comparison if the options need not match or are unknown. For a plugin's volume,
+    // only the container engine that created the volume knows the options.
     if (!complete || (has.isEmpty() && !driver.equals("local"))) {
       return "";
     }

@@ -84,10 +84,11 @@ final class GuestRequest {
   static ObjectNode in(NetworkEndpoint endpoint, JsonNode asked) {
     ObjectNode config = asked instanceof ObjectNode given ? given : JSON.createObjectNode();
     if (config.path("DriverOpts") instanceof ObjectNode options) {
-      // The client may have copied this task id from another container.
+      // Removes the task id from the driver options, because the client may have copied it from
+      // another container.
       options.remove(GuestServices.LABEL);
     }
-    // The engine would use these ids to look up the network.
+    // Removes the ids, because the container engine would use them to look up the network.
     config.remove(List.of("NetworkID", "EndpointID"));
     ObjectNode addresses = config.putObject("IPAMConfig");
     addresses.put("IPv4Address", endpoint.address().toString());

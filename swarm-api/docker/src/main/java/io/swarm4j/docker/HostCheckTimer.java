@@ -82,8 +82,9 @@ final class HostCheckTimer {
   private void run() {
     running = true;
     pending.set(false);
-    // Read this before the check runs, so that the check covers any change that was not reported.
-    boolean told = listening.getAsBoolean(); // first: a change before that is left to this check
+    // Read whether changes are being reported before the check runs, so that the check covers any
+    // change that was not reported.
+    boolean told = listening.getAsBoolean();
     Callbacks.whenComplete(
         CompletableFuture.completedFuture(null).thenCompose(now -> check.get()),
         (found, failure) -> loop.execute(() -> end(told && failure == null)));

@@ -19,8 +19,8 @@ final class MemoryFolder {
   private MemoryFolder() {}
 
   /**
-   * Returns whether the engine can mount files from such a directory, which requires a local engine
-   * and {@code /dev/shm}.
+   * Returns whether the container engine can mount files from a directory in {@code /dev/shm}. That
+   * requires an engine on this machine, and that {@code /dev/shm} exists.
    */
   static boolean isPossible(EngineAddress engine) {
     return engine.isLocal() && Files.isDirectory(MEMORY);

@@ -58,7 +58,8 @@ final class PodmanMounts {
       if (mount.type() == MountType.BIND
           && !mount.options().contains(CREATE_SOURCE)
           && engine.sharesFiles()
-          // Podman would create an empty directory instead of failing.
+          // Rejects a missing source here, because Podman would create an empty directory instead
+          // of failing.
           && Files.notExists(Path.of(source))) {
         throw EngineFailures.startFailed(
             "mount " + mount.target() + ": bind source path does not exist: " + source);
@@ -107,7 +108,8 @@ final class PodmanMounts {
               .withLabels(mount.labels())
               .exec();
         } catch (DockerException refused) {
-          // Another task may have created the volume in the meantime.
+          // Checks whether the volume exists after all, because another task may have created it in
+          // the meantime.
           requireVolume(name, engine, refused);
         }
       }

@@ -37,7 +37,7 @@ public final class SwarmSocket implements AutoCloseable {
   private final Path ofEngine;
   private final Path folder;
 
-  /** The path at which version 0.2.0 placed the socket. */
+  /** The path at which Swarm4J 0.2.0 placed the socket. */
   private final Path former;
 
   private final CountDownLatch served = new CountDownLatch(1);

@@ -41,8 +41,8 @@ final class TaskFiles {
   private final @Nullable Path containers;
 
   /**
-   * The directories of adopted tasks whose files are outside {@link #root}, for example in the
-   * shared directory that version 0.2.0 used.
+   * The directories of tasks adopted after a restart whose files are outside {@link #root}, for
+   * example in the shared directory that Swarm4J 0.2.0 used.
    */
   private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
 

@@ -91,9 +91,9 @@ final class ComposeFields {
 
   /**
    * Warns about an {@code x-} key that looks like a misspelled or misplaced Swarm4J extension. This
-   * is normally not an error, because the key may be the user's own. The exception is a misspelled
-   * or misplaced {@code x-hold} in strict mode, since releases would then roll out without being
-   * held.
+   * is normally not an error, because the key may be the user's own. In strict mode, a misspelled
+   * or misplaced {@code x-hold} is an error, because updates would otherwise roll out without
+   * waiting for their jobs, canaries or approval.
    */
   private void checkExtension(String key, Yaml.Entry entry) {
     Optional<String> meant =

@@ -156,14 +156,19 @@ public final class ComposeFile {
     Yaml root = documents.get(0);
     for (Yaml next : documents.subList(1, documents.size())) {
       if (root instanceof Yaml.Mapping) {
-        // A document that is no mapping is refused for that.
+        // A document that is not a mapping is not merged but kept, so that it is rejected later for
+        // that reason.
         root = next instanceof Yaml.Mapping ? merge.merge(root, next) : next;
       }
     }
     return root;
   }
 
-  /** Docker Compose reads an override file by itself, but only if no file is named. */
+  /**
+   * Warns if an override file, such as {@code compose.override.yml}, exists next to the only given
+   * compose file. Docker Compose reads such a file automatically, but only if no file is named
+   * explicitly.
+   */
   private static void warnOfUnusedOverride(Set<String> files, Yaml root, Reading reading) {
     Matcher name = DEFAULT_NAME.matcher(files.iterator().next());
     if (files.size() > 1 || !name.matches()) {

@@ -39,7 +39,7 @@ final class ExtensionReader {
   static final String WHILE_PAUSED = "x-while-paused";
 
   /**
-   * The key in {@code update_config} that makes a new release wait for jobs, canary tasks or
+   * The key in {@code update_config} that makes a service update wait for jobs, canary tasks or
    * approval before it rolls out.
    */
   static final String HOLD = "x-hold";

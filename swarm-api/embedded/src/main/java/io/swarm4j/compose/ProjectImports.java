@@ -71,7 +71,10 @@ final class ProjectImports {
         .parse(text -> reading.files().resolve(text, reading.variables()));
   }
 
-  /** The variables of the including file win over those of {@code env_file} or {@code .env}. */
+  /**
+   * Returns the interpolation variables for one item of {@code include}. The variables of the
+   * including file take precedence over those of the item's {@code env_file} or {@code .env}.
+   */
   private Map<String, String> variablesOf(Yaml item, Path folder) {
     Map<String, String> outer = reading.variables(item.mark());
     List<Yaml> files = Tree.items(Tree.get(item, "env_file"));
@@ -167,7 +170,9 @@ final class ProjectImports {
     return at.parse(
         text -> {
           Path path = reading.files().resolve(text, reading.variables());
-          String name = new String(path.toString().toCharArray()); // a key of its own
+          // Creates a distinct String instance, because the file's variables are looked up by the
+          // identity of its name.
+          String name = new String(path.toString().toCharArray());
           reading.setVariables(name, variables);
           Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
           reading.spend(at, file.weight());

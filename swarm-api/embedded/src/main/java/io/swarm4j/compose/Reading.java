@@ -101,7 +101,10 @@ final class Reading {
     return included.getOrDefault(place.file(), variables());
   }
 
-  /** Sets the variables for all marks that have this very string as their file. */
+  /**
+   * Sets the interpolation variables of an included file. They apply to all positions whose file
+   * name is this same {@code String} instance.
+   */
   void setVariables(String file, Map<String, String> ofFile) {
     included.put(file, ofFile);
   }

@@ -98,8 +98,9 @@ final class ServiceSelection {
   }
 
   /**
-   * Removes the secrets and configs that no service uses and that cannot be read. After a
-   * selection, it also removes the networks that no service uses.
+   * Removes from a compose file the unused secrets and configs whose content cannot be read. If the
+   * options select or exclude services, this also removes the networks that no remaining service
+   * uses.
    */
   static Yaml withoutUnused(Yaml root, Reading reading) {
     boolean selected =
@@ -131,7 +132,7 @@ final class ServiceSelection {
           ? !variable.isEmpty() && !reading.variables(payload.mark()).containsKey(variable)
           : !reading.files().resolve(file, reading.variables()).toFile().isFile();
     } catch (IllegalArgumentException noPath) {
-      return false; // PayloadReader reports it
+      return false; // Keeps the definition, so that PayloadReader reports the malformed path later.
     }
   }
 

@@ -91,8 +91,8 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   /**
-   * Returns a stage with the same result that runs {@code abandon} if its user ends it first, for
-   * example by {@code cancel} or {@code orTimeout}.
+   * Returns a stage with the same result that runs {@code abandon} if the user completes the
+   * returned stage first, for example through {@code cancel} or {@code orTimeout}.
    */
   static <T> CompletionStage<T> abandoning(CompletionStage<T> stage, Runnable abandon) {
     if (stage.toCompletableFuture().isDone()) {
@@ -108,7 +108,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     return result;
   }
 
-  /** Abandons the call that a stage belongs to. Does nothing for other stages. */
+  /**
+   * Marks the API call that returned the stage as abandoned, which means that its caller no longer
+   * waits for the result. Does nothing for a stage that this class did not create.
+   */
   static void abandon(CompletionStage<?> stage) {
     if (stage instanceof Result<?> result) {
       result.abandon();
@@ -242,7 +245,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       return endedByUser(() -> super.completeExceptionally(failure));
     }
 
-    /** Abandons the call before any dependent stage runs, and keeps the user's outcome. */
+    /**
+     * Handles a user who completes or cancels this stage. The API call is marked as abandoned
+     * before any dependent stage runs, and {@code outcome} then applies the user's result.
+     */
     private boolean endedByUser(BooleanSupplier outcome) {
       givenUp = true;
       abandon();

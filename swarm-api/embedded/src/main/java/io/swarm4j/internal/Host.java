@@ -35,15 +35,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared context on which the public API is implemented. A host provides access to the swarm's
- * state, nodes and data plane through {@link StateAccess}, {@link NodeAccess} and {@link
- * NetworkAccess}, so the same API classes serve an embedded swarm, a node process and the
- * simulator.
+ * The backend on which the public API is implemented. Despite its name, a host is not a machine. It
+ * provides access to the swarm's state, nodes and data plane through {@link StateAccess}, {@link
+ * NodeAccess} and {@link NetworkAccess}, so the same API classes serve an embedded swarm, a node
+ * process and the simulator.
  *
- * <p>The root host sees all scopes. It owns the admission chain, the watches, and the threads on
- * which user code is called. {@link #in} returns a host that is confined to one scope and shares
- * these resources. A confined host is cheap and owns nothing, but code that calls {@link #whole}
- * bypasses the confinement and must not reveal other scopes to a tenant.
+ * <p>The root host sees all scopes (tenants). It owns the admission chain, the watches, and the
+ * threads on which user code is called. {@link #in} returns a host that is confined to one scope
+ * and shares these resources. A confined host is cheap and owns nothing, but code that calls {@link
+ * #whole} bypasses the confinement and must not reveal other scopes to a tenant.
  *
  * <p>This class is thread-safe.
  */
@@ -150,7 +150,10 @@ public final class Host implements AutoCloseable {
     return hosts.computeIfAbsent(named.id(), id -> new Host(whole, named.name(), id));
   }
 
-  /** Returns the host that is confined to the default scope. */
+  /**
+   * Returns the API backend that is confined to the default scope, which holds the objects that
+   * belong to no tenant.
+   */
   public Host inDefaultScope() {
     requireOperator("other scopes");
     return defaultScope;
@@ -173,8 +176,8 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Returns the name of the scope in which this host resolves names, or an empty string for the
-   * default scope.
+   * Returns the name of the scope (tenant) in which this API backend resolves names, or an empty
+   * string for the default scope.
    */
   public String scope() {
     return scope;
@@ -194,11 +197,11 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Checks that this host belongs to the swarm's operator and not to a tenant, and returns the root
-   * host.
+   * Checks that this API backend belongs to the swarm's operator and not to a tenant, and returns
+   * the root backend, which sees all scopes.
    *
    * @param what the resource being accessed, such as {@code nodes}, for the error message
-   * @throws PermissionDeniedException if this host is confined to a named scope
+   * @throws PermissionDeniedException if this backend is confined to a tenant's scope
    */
   public Host requireOperator(String what) {
     if (isTenant()) {
@@ -238,23 +241,30 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Begins a call of the API on the user's thread. The call is {@linkplain RequestContext#abandon
-   * abandoned} when the user cancels or completes the returned stage, or when a {@link #join} of
-   * the stage is interrupted or times out.
+   * Begins an API call, and must be invoked on the user's thread. The call is {@linkplain
+   * RequestContext#abandon marked as abandoned} when the user cancels or completes the returned
+   * stage, or when a {@link #join} of the stage is interrupted or times out.
    *
-   * @param steps starts the call's requests with the given context, and returns the last stage
+   * @param steps starts the call's requests with the given context, and returns the stage of the
+   *     last request
    */
   public <T> CompletionStage<T> call(Function<RequestContext, CompletionStage<T>> steps) {
     RequestContext context = context();
     return abandoning(steps.apply(context), context::abandon);
   }
 
-  /** Returns a stage with the same result that runs {@code abandon} when its user gives up. */
+  /**
+   * Returns a stage with the same result that runs {@code abandon} if the user stops waiting first,
+   * for example by cancelling the stage.
+   */
   public <T> CompletionStage<T> abandoning(CompletionStage<T> result, Runnable abandon) {
     return UpdateCall.isRunning() ? result : CallbackExecutor.abandoning(result, abandon);
   }
 
-  /** Hands the only request of a call to the leader; only on the user's thread. */
+  /**
+   * Submits a request to the leader, for an API call that consists of this single request. Must be
+   * called on the thread on which the user made the call.
+   */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return call(context -> submit(context, request));
   }
@@ -348,7 +358,7 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Closes everything that the host has started, and stops tasks gracefully.
+   * Closes everything that this API backend has started, and stops tasks gracefully.
    *
    * @param limit the maximum grace period of a task
    */
@@ -368,9 +378,10 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Registers a step of {@link #withdrawCalls}.
+   * Registers an action that withdraws a queued job call when {@link #withdrawCalls} runs before
+   * the swarm closes.
    *
-   * @return removes the registration
+   * @return an action that removes the registration
    */
   public Runnable beforeClose(Supplier<CompletionStage<?>> withdrawal) {
     whole.beforeClose.add(withdrawal);

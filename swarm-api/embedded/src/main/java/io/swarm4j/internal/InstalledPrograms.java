@@ -29,7 +29,10 @@ public final class InstalledPrograms {
 
   private InstalledPrograms() {}
 
-  /** See {@link io.swarm4j.StandIn#find}. */
+  /**
+   * Finds an installed program in the given folders or on the {@code PATH}. See {@link
+   * io.swarm4j.StandIn#find}.
+   */
   public static Optional<Path> find(String name, List<Path> folders) {
     Stream<Path> searchPath =
         Stream.of(Objects.toString(System.getenv("PATH"), "").split(File.pathSeparator))
@@ -41,7 +44,10 @@ public final class InstalledPrograms {
         .findFirst();
   }
 
-  /** See {@link io.swarm4j.StandIn#versionOf}. */
+  /**
+   * Returns the version number that a program prints for {@code --version}. See {@link
+   * io.swarm4j.StandIn#versionOf}.
+   */
   public static String versionOf(Path program) {
     return VERSIONS.computeIfAbsent(program, InstalledPrograms::askVersion);
   }

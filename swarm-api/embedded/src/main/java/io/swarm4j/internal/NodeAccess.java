@@ -89,7 +89,8 @@ public interface NodeAccess {
   }
 
   /**
-   * Closes the managers and nodes that the host owns, and calls {@link Host#release}.
+   * Closes the managers and nodes that the API backend {@code facade} owns, and calls {@link
+   * Host#release}.
    *
    * @param limit the maximum grace period of a task
    */

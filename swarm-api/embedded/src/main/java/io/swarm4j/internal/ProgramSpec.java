@@ -7,16 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link io.swarm4j.Program} says.
+ * The internal description of a {@link io.swarm4j.Program}, from which the runtime starts its
+ * processes.
  *
  * @param words the jar, the main class, or the command with its first arguments
- * @param loader whose class path a main class has, unless {@code classPath} has entries
- * @param javaHome null for that of this JVM
- * @param commands the further commands of the image, by name or absolute path
- * @param missing why it cannot run at all; null if it can
+ * @param loader the class loader whose class path is used for a main class, unless {@code
+ *     classPath} has entries
+ * @param javaHome the home directory of the JDK, or null for the JDK of this JVM
+ * @param commands the additional commands of the image, by name or absolute path
+ * @param missing the reason why the program cannot run at all, or null if it can run
  * @param dataFolders the paths in the image at which the program keeps its data
  * @param serverOnly whether the program accepts connections but opens none
- * @param adaptation adapts the program to the variables of a service, or null
+ * @param adaptation adapts the program to the environment variables of a service, or null
  */
 @RecordBuilder
 public record ProgramSpec(
@@ -57,12 +59,15 @@ public record ProgramSpec(
         Map.of(), null, null, List.of(), false, null);
   }
 
-  /** Returns the program that runs for a service with these variables. */
+  /** Returns this program adapted to a service that has the given environment variables. */
   public ProgramSpec adaptedTo(Map<String, String> variables) {
     return adaptation == null ? this : adaptation.apply(this, variables);
   }
 
-  /** See {@link io.swarm4j.Program#withAdaptation}. */
+  /**
+   * A function that adapts a program to the environment variables of a service. See {@link
+   * io.swarm4j.Program#withAdaptation}.
+   */
   public interface Adaptation {
     /** Returns {@code program} adapted to a service that has the given environment variables. */
     ProgramSpec apply(ProgramSpec program, Map<String, String> variables);

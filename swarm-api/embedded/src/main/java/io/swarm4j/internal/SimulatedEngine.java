@@ -123,8 +123,9 @@ public final class SimulatedEngine
   }
 
   /**
-   * Adds the workers that a release of the simulated application declares to a node's description.
-   * Release 2 adds a singleton worker, and release 3 adds a shard.
+   * Adds to a node's description the singletons, shards and scheduled job that the given version of
+   * the simulated application declares. Version 2 adds a second singleton, and version 3 adds a
+   * shard.
    */
   @Override
   public NodeDescription describe(NodeDescription member, int release) {

@@ -21,7 +21,8 @@ public final class Uninterruptibly {
    */
   public static void run(Time time, String own, Runnable work) {
     if (time instanceof VirtualTime) {
-      work.run(); // Virtual time has no other threads.
+      // Runs the work on the calling thread, because there are no other threads under virtual time.
+      work.run();
       return;
     }
     Thread thread = time.newThreads(own + "end").newThread(work);

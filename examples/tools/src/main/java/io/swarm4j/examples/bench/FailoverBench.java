@@ -174,7 +174,8 @@ final class FailoverBench {
         if (revision(restarted) >= there) {
           return;
         }
-      } catch (CompletionException refused) { // A manager rejects reads while it is far behind.
+        // Tolerates the failure, because a manager rejects reads while it is far behind.
+      } catch (CompletionException refused) {
         if (System.nanoTime() > limit) {
           throw refused;
         }

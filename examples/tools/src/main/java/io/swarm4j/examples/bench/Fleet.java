@@ -75,8 +75,8 @@ final class Fleet implements AutoCloseable {
   record Traffic(int workers, long bytes) {}
 
   /**
-   * Joins {@code count} workers through the leader. They do not open their sessions until {@link
-   * #start} is called.
+   * Joins {@code count} worker nodes to the swarm through the leader. They do not open their
+   * sessions until {@link #start} is called.
    */
   void join(String joinToken, String leader, int count) {
     JoinToken token = JoinToken.parse(joinToken);
@@ -186,7 +186,9 @@ final class Fleet implements AutoCloseable {
     return registered.size();
   }
 
-  /** Returns how often a worker had to reopen its session although the leader was still alive. */
+  /**
+   * Returns how often a worker node had to reopen its session although the leader was still alive.
+   */
   int lostSessions() {
     return repeated.get();
   }

@@ -123,8 +123,8 @@ final class LbBench {
     }
 
     /**
-     * Returns the target if it is positive and this is the Swarm4J balancer. The other proxies have
-     * no targets.
+     * Returns the benchmark goal {@code target} if it is positive and this proxy is the Swarm4J
+     * load balancer, and otherwise {@code NO_TARGET}. The other proxies have no goals to meet.
      */
     double aim(double target) {
       return isOurs() && target > 0 ? target : Measurement.NO_TARGET;

@@ -29,7 +29,8 @@ final class SessionsBench implements AutoCloseable {
   private static final int FIRST_PORT = 8000;
   // The waiting time per worker node, which lets the leader's JIT compiler finish.
   private static final int SETTLE_MILLIS_PER_WORKER = 6;
-  private static final int SAMPLE_MILLIS = 5_000; // This is one heartbeat period.
+  // The length of one sample, which equals one heartbeat period.
+  private static final int SAMPLE_MILLIS = 5_000;
   private static final int WARM_UP_UPDATES = 2;
   private static final double MIB = 1 << 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -187,7 +188,8 @@ final class SessionsBench implements AutoCloseable {
     aim("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
     aim("sessions lost under a living leader", "sessions", 0, fleet.lostSessions());
     aim("tasks moved", "tasks", 0, Integer.parseInt(losses[1]));
-    if (!extent.smallest()) { // The smallest run skips this, because it takes six heartbeats.
+    // The smallest benchmark run skips this measurement, because it takes six heartbeat periods.
+    if (!extent.smallest()) {
       await(() -> number(witness, "managerDown") > 0 ? 1 : 0, 1, "dead leaders are down");
       note("leader killed to down", "s", (number(witness, "managerDown") - killedMillis) / 1e3);
     }

@@ -21,8 +21,8 @@ final class Declared {
   private final List<String> fields;
 
   /**
-   * Extracts the names of the fields that may differ, such as {@code container Config.Hostname},
-   * from the text of the page.
+   * Extracts the names of the fields that may differ between Docker and Swarm4J, such as {@code
+   * container Config.Hostname}, from the text of the manual page that documents the differences.
    */
   Declared(String page) {
     fields = FIELD.matcher(page).results().map(each -> each.group(1)).toList();
@@ -38,8 +38,8 @@ final class Declared {
     }
     String name = field.kind() + " " + field.path();
     if (name.startsWith("service UpdateStatus.")) {
-      // This hides no missed replacement, because that would show in the tasks' specs and
-      // containers.
+      // Accepts an update status that only Docker reports. This cannot hide tasks that Swarm4J
+      // failed to replace, because those would differ in their specs and containers.
       return ours.isEmpty() && dockers.matches("(update )?completed|updating|update in progress");
     }
     if (name.equals("network IPAM.Config")) {

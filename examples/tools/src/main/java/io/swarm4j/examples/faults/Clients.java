@@ -22,7 +22,8 @@ final class Clients {
 
   /**
    * The pause after a call with an unknown outcome. A manager that is down fails every call
-   * immediately, which would otherwise fill the history with such calls.
+   * immediately, and such calls would otherwise fill the history that is checked for
+   * linearizability.
    */
   private static final long BACKOFF_MILLIS = 1_000;
 

@@ -156,8 +156,8 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Takes a backup and then restarts a random member, so that its work gets holders and tokens that
-   * the backup does not contain.
+   * Takes a backup and then restarts a random member, so that the member's work gets new lease
+   * holders and fencing tokens that the backup does not contain.
    */
   private void backUpAndMoveOn() throws IOException, InterruptedException {
     backedUp = Instant.now().minus(failover);

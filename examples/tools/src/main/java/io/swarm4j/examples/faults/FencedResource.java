@@ -32,8 +32,8 @@ final class FencedResource {
   }
 
   /**
-   * A member's tenure of one part under one fencing token, with the times of its first and last
-   * write.
+   * The period in which one member held the lease of the singleton or of a shard under one fencing
+   * token, with the times of its first and last write.
    */
   record Holder(String member, long token, Instant first, Instant last) {}
 
@@ -100,7 +100,7 @@ final class FencedResource {
   }
 
   /**
-   * Returns whether the singleton and every shard have a current holder that satisfies the
+   * Returns whether the singleton and every shard have a current lease holder that satisfies the
    * predicate.
    */
   boolean allHeld(Predicate<Holder> fits) {
@@ -126,7 +126,10 @@ final class FencedResource {
     return holdersOf(part).higherKey(from.token()) != null;
   }
 
-  /** Returns the time between the last write of a holder and the first write of its successor. */
+  /**
+   * Returns the time between the last write of a lease holder and the first write of the next
+   * holder of the same singleton or shard.
+   */
   synchronized Duration gapAfter(String part, Holder from) {
     NavigableMap<Long, Holder> holders = holdersOf(part);
     return Duration.between(

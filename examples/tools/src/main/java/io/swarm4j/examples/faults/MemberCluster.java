@@ -159,8 +159,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the longest failover time that any member is configured with, which is the one that the
-   * cluster uses.
+   * Returns the longest failover time (the time within which work moves off a lost node) that any
+   * member is configured with. The cluster uses this value.
    */
   Duration longestFailover() {
     return failover.plus(Collections.max(List.of(extraFailover)));
@@ -273,8 +273,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Sends SIGTERM to a member, and returns the longest time for which any part of its work was
-   * interrupted.
+   * Sends SIGTERM to a member, and returns the longest interruption of the singleton or any shard
+   * that the member ran.
    */
   public Duration terminate(int number) throws InterruptedException {
     Map<String, Holder> held = heldBy(number);
@@ -311,8 +311,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until all members are healthy, every part has an active holder, and the parts are evenly
-   * distributed.
+   * Waits until all members are healthy, the singleton and every shard have an active lease holder,
+   * and this work is evenly distributed among the members.
    */
   public void awaitShares() throws InterruptedException {
     for (int number = 1; number <= MEMBERS; number++) {
@@ -349,7 +349,10 @@ public final class MemberCluster implements AutoCloseable {
     return process(number).processorTime();
   }
 
-  /** Returns a description of each overlap of holders and each lost or duplicated scheduled run. */
+  /**
+   * Returns a description of each violation: two lease holders that were active at the same time,
+   * or a scheduled run that was lost or duplicated.
+   */
   public List<String> violations() {
     return resource.violations();
   }

@@ -25,8 +25,8 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
   private static final long MEGABYTE = 1 << 20;
 
   /**
-   * The increase in each resource that does not count as growth. A new swarm fills its change
-   * history for watchers with up to 64 MB, and its log grows until the next snapshot.
+   * The tolerated increase in each resource, which is not reported as a leak. A new swarm fills its
+   * change history for watchers with up to 64 MB, and its log grows until the next snapshot.
    */
   private static final Footprint PLAY = new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE);
 

@@ -65,9 +65,9 @@ public final class AdmissionChain implements AutoCloseable {
   private static final int MAX_REVIEWS = 200;
 
   /**
-   * The number of reviews whose verdicts any change invalidates. Later verdicts survive the
-   * progress of tasks, nodes and roll-outs, which a busy swarm changes faster than a hook can
-   * answer.
+   * The number of admission reviews of a request whose decisions are invalidated by any change to
+   * the state that the hooks read. Later reviews ignore the progress of tasks, nodes and roll-outs,
+   * which changes faster in a busy swarm than a hook can answer.
    */
   private static final int STRICT_REVIEWS = 2;
 
@@ -92,8 +92,8 @@ public final class AdmissionChain implements AutoCloseable {
   private final Map<Long, CompletableFuture<Outcome>> answers = new ConcurrentHashMap<>();
 
   /**
-   * The hooks' verdicts on forwarded writes. If a write becomes stale during its review and the
-   * follower retries it, the verdict is reused.
+   * The admission hooks' decisions on writes that followers have forwarded. If a write becomes
+   * stale during its review and the follower retries it, the decision is reused.
    */
   private final Map<Proposal, Verdict> ofFollowers = new ConcurrentHashMap<>();
 
@@ -217,7 +217,8 @@ public final class AdmissionChain implements AutoCloseable {
     int start = whole.size();
     T result = request.get();
     List<Change> changes = AdmissionRun.changesSince(whole, start);
-    // The leader repeats these checks for a forwarded write.
+    // The reads of the quota checks are not recorded for conflict detection, because the leader
+    // repeats these checks for a forwarded write.
     ReadSet.unrecorded(
         whole,
         () -> {
@@ -271,7 +272,7 @@ public final class AdmissionChain implements AutoCloseable {
     private volatile boolean hasTurn;
     private volatile boolean hasRead;
 
-    // These two describe the latest run.
+    // The fields before and outdated describe the latest execution of the request.
     private volatile View before = View.EMPTY;
     private volatile boolean outdated;
 
@@ -325,7 +326,11 @@ public final class AdmissionChain implements AutoCloseable {
       return turns.inTurn(() -> run(reviews));
     }
 
-    /** Returns a lookup of the verdicts that still hold in {@code state}. */
+    /**
+     * Returns a function that looks up the admission hooks' decision on a proposed change. The
+     * function returns null if there is no decision, or if what the hooks read has changed in
+     * {@code state}.
+     */
     private Function<Proposal, @Nullable Proposal> verdictsIn(
         Transaction tx, View state, boolean specsOnly) {
       IdentityHashMap<VerdictBasis, Boolean> checked = new IdentityHashMap<>();

@@ -130,7 +130,8 @@ public final class AdmissionRun {
   }
 
   /**
-   * Runs a request, and rewrites the objects that it wrote according to the hooks' verdicts.
+   * Runs a request, and rewrites the objects that it wrote according to the admission hooks'
+   * decisions.
    *
    * @param recheck validates an object that a hook has changed
    * @throws Pending if the request made a change that the hooks have not reviewed
@@ -168,8 +169,9 @@ public final class AdmissionRun {
   }
 
   /**
-   * Returns the changed object with a hook's verdict applied. If the verdict restores a service's
-   * previous spec, the previous service is returned, so that no new spec version is created.
+   * Returns the changed object with the spec that the admission hooks have approved. If the hooks
+   * restored a service's previous spec, the previous service is returned, so that no new spec
+   * version is created.
    */
   private static StoreObject following(Proposal verdict, Change change) {
     return change.before() instanceof Service before

@@ -290,7 +290,8 @@ public final class CronExpression {
       if (field == Field.WEEKDAY) {
         boolean fromSun = from == 0 && Character.isLetter(range.charAt(0));
         boolean toSun = to == 0 && Character.isLetter(range.charAt(dash + 1));
-        // Version 0.2.0 always parsed "sun" as 7.
+        // Notes a range that Swarm4J 0.2.0 would reject, because that version always parsed "sun"
+        // as 7.
         needsLevel3 |= (fromSun ? SUNDAY : from) > (toSun ? SUNDAY : to);
         from = from == SUNDAY && to < SUNDAY ? 0 : from;
         to = to == 0 && from > 0 ? SUNDAY : to;

@@ -50,8 +50,8 @@ public record NetworkSurroundings(
       notCarried(spec, faults);
     }
     if (!planes.isEmpty() && !state.confinedTo().isEmpty() && !spec.pools().isEmpty()) {
-      // A scope may not choose its subnet, because nodes take an address in that subnet for
-      // themselves, and no other scope could then use the address.
+      // Rejects a subnet that a tenant has chosen. Nodes take an address in that subnet for
+      // themselves, and no other tenant could then use the address.
       faults.add(
           new Fault(
               Fault.Code.UNSUPPORTED,

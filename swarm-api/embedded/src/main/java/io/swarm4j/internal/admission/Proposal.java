@@ -125,7 +125,9 @@ record Proposal(
   }
 
   /**
-   * Returns a value that changes only when a user changes the object; null for tasks and the like.
+   * Returns the id and the user-specified part of a stored object, as a value that changes only
+   * when a user changes the object. Returns null for objects that users do not specify, such as
+   * tasks.
    */
   static @Nullable Object specifiedPart(StoreObject object) {
     Specified specified = Specified.of(object);

@@ -164,7 +164,8 @@ final class QuotaUsage {
     ServiceSpec good = service.previousSpec();
     boolean open =
         ServiceWrites.wayBack(service) != null
-            || (service.updateStatus() == null // The updater has not started the update yet.
+            // This also covers an update that is stored but has not been started yet.
+            || (service.updateStatus() == null
                 && running.stream().anyMatch(each -> !each.task().equals(now.task())));
     if (good == null
         || !open
@@ -190,8 +191,8 @@ final class QuotaUsage {
     if (spec.mode().isJob()) {
       return product(slots, runs(service));
     }
-    // One extra task is not counted, so that a scope that has reached its quota can still update a
-    // service without downtime.
+    // Counts the extra tasks of an update or rollback except for one, so that a scope that has
+    // reached its quota can still update a service without downtime.
     long extra =
         Math.max(extra(spec.effectiveUpdate(), slots), extra(spec.effectiveRollback(), slots));
     return slots + Math.max(0, Math.max(extra, canaries(whole, service)) - 1);

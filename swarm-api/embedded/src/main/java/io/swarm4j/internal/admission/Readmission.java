@@ -71,7 +71,8 @@ public final class Readmission {
   }
 
   private static void service(State state, @Nullable Service before, Service after) {
-    // The probes were already checked against the nodes on the manager that ran the request.
+    // Skips the check of the health probes, because the manager that ran the request has already
+    // checked that the nodes can execute them.
     SpecValidator admission = new SpecValidator(state, container -> List.of(), List.of());
     if (before == null) {
       admission.newService(after.spec());

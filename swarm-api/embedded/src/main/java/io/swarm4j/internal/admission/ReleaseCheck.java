@@ -15,14 +15,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the release settings in a service's update policy. It rejects pre-release jobs that
- * cannot run, and canaries for services that cannot safely run an extra task.
+ * Validates the settings with which a service's update policy makes an update wait for jobs and
+ * canary tasks. It rejects jobs that cannot run, and canaries for services that cannot safely run
+ * an extra task.
  */
 final class ReleaseCheck {
   private ReleaseCheck() {}
 
   /**
-   * Adds a fault to {@code check} for each invalid release setting in a spec.
+   * Adds a fault to {@code check} for each invalid setting in a spec for the jobs and canary tasks
+   * that an update waits for.
    *
    * @param present the service's current spec, or null for a new service
    * @param specs looks up a service's spec by name, including specs written by the same request

@@ -23,7 +23,10 @@ final class ReviewTurns {
    */
   private final ArrayDeque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
 
-  /** Starts the next turn on {@code executor}, so that a long queue does not fill the stack. */
+  /**
+   * Creates an empty queue. Each next request is started on {@code executor}, so that a long queue
+   * does not overflow the stack.
+   */
   ReviewTurns(Executor executor) {
     this.executor = executor;
   }

@@ -54,7 +54,7 @@ final class ScopeQuotas {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
     for (Change change : changes) {
       StoreObject object = change.latest();
-      // Records are checked by RecordLimits.
+      // Skips the default scope, and skips stored records because RecordLimits checks them.
       if (!object.scope().isEmpty() && !(object instanceof StoredRecord)) {
         byScope.computeIfAbsent(object.scope(), name -> new ArrayList<>()).add(change);
       }

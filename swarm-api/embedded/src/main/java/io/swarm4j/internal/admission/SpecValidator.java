@@ -149,11 +149,10 @@ public final class SpecValidator {
   }
 
   /**
-   * Validates the service spec of a worker that nodes declare in code, and throws if the spec is
-   * invalid.
+   * Validates the service spec of a singleton, shard or job that an application declares in code,
+   * and throws if the spec is invalid.
    *
-   * @param present the worker's existing service, which the spec updates or replaces; null if there
-   *     is none
+   * @param present the existing service, which the spec updates or replaces; null if there is none
    */
   public void declaredService(@Nullable Service present, ServiceSpec spec) {
     references(spec, present == null ? null : present.id(), present == null ? null : present.spec())

@@ -27,7 +27,10 @@ final class StateCapacity {
 
   private static final double SHARE = 0.6;
 
-  /** A scope counts as small if it uses at most {@code 1 / SMALL} of the capacity. */
+  /**
+   * A scope (tenant) counts as small if it uses at most {@code 1 / SMALL} of the manager's capacity
+   * for stored state.
+   */
   private static final int SMALL = 64;
 
   /**
@@ -40,8 +43,8 @@ final class StateCapacity {
   private static final double MAX_FOR_SCALING_DOWN = 1.5;
 
   /**
-   * The size of the state is measured again after it has grown by {@code 1 / RECOUNT_AFTER} of the
-   * capacity.
+   * The size of the stored state is measured again after it has grown by {@code 1 / RECOUNT_AFTER}
+   * of the manager's capacity.
    */
   private static final int RECOUNT_AFTER = 16;
 
@@ -90,7 +93,8 @@ final class StateCapacity {
   }
 
   /**
-   * Rejects a request's changes to one named scope if they exceed the remaining capacity.
+   * Rejects a request's changes to one tenant's scope if they exceed the manager's remaining
+   * capacity for stored state.
    *
    * @param whole the state of all scopes, with the changes applied
    * @param scalesDown whether the changes only scale services down, which still enlarges the state

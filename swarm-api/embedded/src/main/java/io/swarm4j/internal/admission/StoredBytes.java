@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredBytes {
   /**
-   * The budget in bytes that applies under the restricted profile if a scope's quota does not limit
-   * stored bytes.
+   * The storage budget of a scope (tenant) in bytes. It applies if the restricted admission profile
+   * is enabled and the scope's quota does not limit stored bytes.
    */
   private static final long DEFAULT_BUDGET = 16L << 20;
 

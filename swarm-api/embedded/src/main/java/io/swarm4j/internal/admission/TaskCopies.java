@@ -94,9 +94,9 @@ final class TaskCopies {
   }
 
   /**
-   * Returns the spec versions from which the swarm can start tasks without a further request: the
-   * current version, the stable version during a held release, and the target of an automatic
-   * rollback.
+   * Returns the spec versions from which the swarm can start tasks without a further request. These
+   * are the current version, the version that keeps running while an update is on hold, and the
+   * target of an automatic rollback.
    */
   private static LongStream versionsToCome(Service service) {
     Hold hold = service.hold();

@@ -51,8 +51,8 @@ final class TemplateSizes {
   private static final long MAX_OUTPUT = 60L << 20;
 
   /**
-   * The maximum work spent on the analysis. A template that exceeds this limit is assumed to
-   * produce {@link #MAX_OUTPUT} bytes.
+   * The maximum cost of analyzing how large a template's output can be. A template that exceeds
+   * this limit is assumed to produce {@link #MAX_OUTPUT} bytes.
    */
   private static final long MAX_WORK = 2L * Template.Budget.WORK;
 

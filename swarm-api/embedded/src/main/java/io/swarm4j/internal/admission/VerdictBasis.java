@@ -9,17 +9,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the admission hooks have read during one review. Their verdicts count only while it is
- * unchanged.
+ * The state that the admission hooks have read during one review of a request. Their decisions are
+ * valid only while that state is unchanged.
  *
- * <p>Hooks see the state after the request, but each run of a request draws new ids and versions.
- * So the queries are compared on the states before the request, and {@link Proposal} compares what
- * the request itself does.
+ * <p>The hooks see the state after the request, but each execution of a request generates new ids
+ * and versions. The hooks' queries are therefore compared on the states before the request. The
+ * changes of the request itself are compared through {@link Proposal}.
  *
- * @param before the state on which the reviewed run of the request began
+ * @param before the state on which the reviewed execution of the request began
  */
 record VerdictBasis(View before, List<ReadKey> reads) {
-  /** The basis of a verdict that holds in every state. */
+  /**
+   * The basis of an admission decision that depends on no reads, and is therefore valid in every
+   * state.
+   */
   static final VerdictBasis NONE = new VerdictBasis(View.EMPTY, List.of());
 
   /**

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Applying the same spec again does not undo what the swarm has done in the meantime. The
  * service keeps its image digest, its forced-update counter and the replicas set by an autoscaler.
- * A release that was aborted or rolled back ("abandoned") is not started again.
+ * An update that was aborted or rolled back ("abandoned") is not started again.
  *
  * @param spec the spec to store, including any changes made by admission hooks
- * @param isAbandoned whether the requested spec is that of an abandoned release, and was therefore
+ * @param isAbandoned whether the requested spec is that of an abandoned update, and was therefore
  *     not applied
  */
 public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
@@ -25,8 +25,8 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
   /**
    * Computes the spec that results from applying {@code asked} to an existing service.
    *
-   * @param retries whether to start the release again even if it was previously aborted or rolled
-   *     back
+   * @param retries whether to start the update again even if an update to this spec was previously
+   *     aborted or rolled back
    */
   static AppliedSpec of(
       Service present,
@@ -56,9 +56,9 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
   }
 
   /**
-   * Returns whether the image of {@code spec} is the image of the service's current spec or of its
-   * aborted or rolled-back release. An image without a digest also matches the same image with a
-   * digest.
+   * Returns whether the image of {@code spec} is the image of the service's current spec, or of its
+   * update that was aborted or rolled back. An image without a digest also matches the same image
+   * with a digest.
    */
   public static boolean knowsImage(Service service, ServiceSpec spec) {
     ServiceSpec abandoned = abandoned(service);

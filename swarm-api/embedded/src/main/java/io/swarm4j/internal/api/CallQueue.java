@@ -37,15 +37,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the waiting calls of jobs in the order in which they reached the leader.
+ * A reconciler that starts the queued calls of jobs in the order in which they reached the leader.
  *
- * <p>A waiting call is a <em>ticket</em>: a reserved record in the job's scope with the call's
- * parameters. Writing a ticket does not change the job, so a follower does not compete with the
- * leader's own callers for the job's version. When the job has room, this reconciler replaces the
- * oldest ticket by a run in one revision. It drops a ticket whose time is up or whose job no longer
- * accepts it. A caller that is still waiting then submits its call again, and gets the reason.
+ * <p>A queued call is stored as a <em>ticket</em>, which is a reserved record in the job's scope
+ * that holds the call's parameters. Writing a ticket does not change the job, so a follower's write
+ * does not conflict with the runs that callers on the leader start.
  *
- * <p>A new leader restores the order from the revisions of the tickets. On the leader's loop only.
+ * <p>When the job may start another run, this reconciler replaces the oldest ticket with a run in
+ * one revision. It drops a ticket that has expired or that its job no longer accepts. A caller that
+ * is still waiting then submits its call again, and receives the reason.
+ *
+ * <p>A new leader restores the order from the revisions of the tickets. An instance is confined to
+ * the leader's control loop.
  */
 public final class CallQueue implements Reconciler {
   /**
@@ -61,10 +64,10 @@ public final class CallQueue implements Reconciler {
   private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
 
   /**
-   * The content of a ticket.
+   * A job call that is stored in the job's queue until its run can start.
    *
    * @param deadline when the caller stops waiting, by the swarm's clock
-   * @param actor on whose behalf the run is started
+   * @param actor the user on whose behalf the run is started
    * @param parameters the parameters of the run, which include the id of the call
    */
   record Ticket(Instant deadline, String actor, Map<String, String> parameters) {
@@ -109,7 +112,7 @@ public final class CallQueue implements Reconciler {
     return state.cluster().featureLevel() >= LEVEL;
   }
 
-  /** Returns the tickets of a job in no particular order. */
+  /** Returns the stored records of a job's queued calls, in no particular order. */
   public static List<StoredRecord> tickets(State state, Service job) {
     return state.in(job.scope()).records(KIND + job.id());
   }
@@ -231,7 +234,9 @@ public final class CallQueue implements Reconciler {
         tx.by(ticket.actor(), before);
       }
     } catch (SwarmException tooLarge) {
-      tx.rollback(before); // An exception from a reconciler would cost the whole turn.
+      // Rolls back only this call, because an exception from a reconciler would discard the whole
+      // pass of the control loop.
+      tx.rollback(before);
       LOG.warn("job={}: a waiting call cannot start: {}", job.name(), tooLarge.getMessage());
     }
   }

@@ -72,8 +72,8 @@ final class ConditionWait {
         result.complete(holds);
       }
     } catch (Throwable failure) {
-      // Earlier exceptions are ignored, because the condition may read an object that does not
-      // exist yet.
+      // Reports an exception only from the last evaluation. Earlier exceptions are ignored, because
+      // the condition may read an object that does not exist yet.
       if (last) {
         result.completeExceptionally(failure);
       }

@@ -30,7 +30,8 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
   @Override
   public CompletionStage<Boolean> remove(String name) {
 
-    // A read, which a worker can do as well: what is removed is no part of the state.
+    // Only reads the swarm's state, which a worker node can do as well. The data that is removed is
+    // not part of that state.
     return host.call(
         context ->
             host.forUsers(

@@ -86,7 +86,10 @@ final class JobCall {
     ACCEPTED
   }
 
-  /** One request with its retries. The call makes another only if this one cannot lead to a run. */
+  /**
+   * One request to start or queue the job run, together with its retries. The call creates another
+   * submission only if this one can no longer lead to a run.
+   */
   private final class Submission {
     private final StoredRecord receipt =
         RequestReceipts.of(host.scope(), host.options().time().newChance().nextLong());
@@ -113,7 +116,9 @@ final class JobCall {
     }
 
     private boolean isQueuedIn(State state, Service job) {
-      if (ticket == null || step != Step.ACCEPTED) { // Until then, the job may be replaced.
+      // Recomputes the id of the queue entry until the call is accepted, because the job may be
+      // replaced until then.
+      if (ticket == null || step != Step.ACCEPTED) {
         ticket = CallQueue.ticketId(job, id);
       }
       return state.record(ticket) != null;
@@ -198,7 +203,8 @@ final class JobCall {
   }
 
   /**
-   * Returns why the swarm cannot accept the call yet, or an empty string once it has accepted it.
+   * Starts or queues the job run in a transaction. Returns the reason why the swarm cannot accept
+   * this call yet, or an empty string once the swarm has accepted it.
    */
   private String submit(Transaction tx, Submission current) {
     if (tx.record(current.receipt.id()) != null || isRunningOrQueued(tx, current)) {
@@ -322,7 +328,9 @@ final class JobCall {
                   + ": the job was removed, or keeps too few runs"));
     } else if (present != null && current.isQueuedIn(state, present)) {
       if (!current.wasQueued && context.isAbandoned()) {
-        leaveQueue(); // The ticket was on its way when the caller left.
+        // Removes the call from the queue now, because the caller gave up while the request to
+        // queue it was in flight.
+        leaveQueue();
       }
       current.step = Step.ACCEPTED;
       current.wasQueued = true;
@@ -342,7 +350,9 @@ final class JobCall {
                   + job
                   + " may have run, and the swarm keeps no run of that call. The call was not"
                   + " started again; check its effect before you repeat it"));
-    } else if (accepted) { // No commit has shown a run, so the queue has dropped the ticket.
+      // Submits the call again. It was accepted but no commit has shown its run, so the leader has
+      // dropped it from the job's queue.
+    } else if (accepted) {
       current.step = Step.ACCEPTED;
       submission = new Submission();
       obstacle = "the leader has removed the call from the job's queue; its log may say why";
@@ -397,7 +407,10 @@ final class JobCall {
     }
   }
 
-  /** Ends a call that has no run yet, because its swarm is about to close. */
+  /**
+   * Fails this job call and removes it from the job's queue, because the swarm is about to close.
+   * Does nothing if the call's run has already started.
+   */
   private CompletionStage<?> close() {
     if (iteration == 0 && result.completeExceptionally(new UnavailableException(Host.CLOSED))) {
       context.abandon();
@@ -416,7 +429,10 @@ final class JobCall {
     }
   }
 
-  /** Removes the call's ticket, and with {@code cancelRun} also ends its run. */
+  /**
+   * Removes this call from the job's queue. If {@code cancelRun} is true, this also cancels the job
+   * run that the call has started.
+   */
   private CompletionStage<?> withdraw(boolean cancelRun) {
     Submission current = submission;
     return current.service == null

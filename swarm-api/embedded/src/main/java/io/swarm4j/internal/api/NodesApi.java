@@ -243,7 +243,7 @@ public record NodesApi(Host host) implements Nodes {
               tx.delete(present.id());
               return present.id();
             })
-        // Halting a node blocks.
+        // Halts the node on a callback thread, because halting blocks.
         .thenAcceptAsync(host.nodes()::haltNode, host.watches().callbacks());
   }
 

@@ -76,7 +76,9 @@ public final class OptimisticUpdates {
     try {
       return update.read().apply(host.known());
     } catch (SwarmException unknownHere) {
-      return null; // The object may not have been replicated here yet, so let the leader decide.
+      // Treats the spec as unknown and lets the leader decide, because the object may not have been
+      // replicated to this manager yet.
+      return null;
     }
   }
 

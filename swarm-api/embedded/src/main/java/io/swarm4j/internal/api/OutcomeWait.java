@@ -199,7 +199,8 @@ final class OutcomeWait {
     for (ServiceId id : services) {
       Convergence outcome = present(view, id).judge(id);
       if (outcome == null || outcome instanceof Convergence.TimedOut) {
-        // The service waits for a paused node, which may be reactivated before the timeout.
+        // Keeps waiting, because the service is still changing or waits for a paused node, which
+        // may be reactivated before the timeout.
         return null;
       }
       outcomes.put(id, outcome);

@@ -34,8 +34,8 @@ final class QueuedLogs implements Logs, LogReceiver {
   private ArrayDeque<LogEntry> entries = new ArrayDeque<>();
 
   /**
-   * The lines that only the reader's thread accesses. When this queue is empty, the reader takes
-   * all pending lines at once under the lock.
+   * A queue of log lines that only the reader's thread accesses. When this queue is empty, the
+   * reader takes all pending lines at once under the lock.
    */
   private ArrayDeque<LogEntry> own = new ArrayDeque<>();
 

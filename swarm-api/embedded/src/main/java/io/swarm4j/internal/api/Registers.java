@@ -259,8 +259,8 @@ public final class Registers implements RegisterClient {
     if (call.type() != Type.COMPARE_AND_SET) {
       return swarm.nodes().updateAsync(node, spec -> labelled(call, spec));
     }
-    // Catch up first, because the rest of the spec must be that of the version that the operation
-    // expects.
+    // Catch up with the leader first. The whole node spec is written back, so it must be read from
+    // the version that the compare-and-set expects.
     return host.state()
         .caughtUp()
         .thenApply(done -> labelled(call, Lookup.node(host.known(), node).spec()))

@@ -95,7 +95,9 @@ public record StacksApi(Host host) implements Stacks {
     } catch (InvalidSpecException more) {
       return refused.with(more.faults());
     } catch (SwarmException notNow) {
-      return refused; // The faults of the file are more useful to the caller than this failure.
+      // Reports the errors in the compose file, which are more useful to the caller than this
+      // failure.
+      return refused;
     }
     return refused;
   }

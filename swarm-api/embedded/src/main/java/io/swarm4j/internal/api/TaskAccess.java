@@ -58,7 +58,7 @@ public final class TaskAccess implements AutoCloseable {
     this.loop = time.newLoop("swarm-" + name + "-streams");
     this.work =
         time instanceof VirtualTime
-            ? null // Nothing blocks under virtual time.
+            ? null // No I/O threads are needed under virtual time, where nothing blocks.
             : new BlockingWork(time, "swarm-" + name + "-io", loop);
     this.threads = work == null ? loop : work;
     this.results = new CallbackExecutor(time, "swarm-" + name + "-results", loop);

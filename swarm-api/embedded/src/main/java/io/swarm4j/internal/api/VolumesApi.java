@@ -58,8 +58,9 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(
         tx -> {
-          // If the swarm does not store volumes yet, look the volume up among the derived volumes,
-          // so that the error explains why it cannot be released.
+          // If the swarm does not store volume objects yet, look the volume up among those derived
+          // from the rest of the state, so that the error explains why the volume cannot be
+          // removed.
           List<Volume> all =
               VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
           Volume found = Lookup.volume(all, volume);

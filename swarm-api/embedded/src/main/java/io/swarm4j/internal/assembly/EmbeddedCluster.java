@@ -470,8 +470,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Returns the faults of the container's probes only if no node can execute them. If at least one
-   * node can, choosing that node is left to placement.
+   * Returns the errors about the container's health probes if no node can execute the probes, and
+   * otherwise an empty list. If at least one node can, choosing that node is left to the scheduler.
    */
   @Override
   public List<Fault> unanswerable(State state, ContainerSpec spec) {

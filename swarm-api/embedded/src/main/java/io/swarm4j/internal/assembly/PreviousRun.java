@@ -57,9 +57,9 @@ final class PreviousRun implements AutoCloseable {
   }
 
   /**
-   * Returns the connector to the managers for a new agent of a node. After a normal close, the
-   * connector of the node's first agent reports the tasks of the previous run as shut down instead
-   * of failed.
+   * Returns the connector through which a node's new agent reaches the managers. If the swarm's
+   * previous run was closed normally, the connector of the node's first agent reports the tasks of
+   * that run as shut down instead of failed.
    */
   Managers forAgentOf(String node, Managers managers) {
     if (crashed || !started.add(node)) {

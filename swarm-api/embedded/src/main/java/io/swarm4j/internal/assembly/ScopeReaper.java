@@ -58,7 +58,9 @@ final class ScopeReaper implements Reconciler {
       }
     }
     if (!services.isEmpty()) {
-      return false; // The remaining tasks still need their networks and secrets.
+      // Waits before deleting the scope's other objects, because the remaining tasks still need
+      // their networks and secrets.
+      return false;
     }
     for (StoreObject object : Confinement.members(tx, name)) {
       if (tx.isFull()) {

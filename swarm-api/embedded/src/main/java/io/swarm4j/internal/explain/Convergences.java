@@ -182,8 +182,8 @@ public record Convergences(
   }
 
   /**
-   * Returns the time at which the canary tasks of a held release will have run long enough to
-   * count.
+   * Returns the time at which the canary tasks of an update that is on hold will have run long
+   * enough to count as running.
    */
   private Instant steadyAt(Service service, Hold hold) {
     return service.canarySlots().isEmpty() ? Instant.MIN : hold.since().plus(steady);

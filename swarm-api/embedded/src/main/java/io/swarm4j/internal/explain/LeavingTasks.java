@@ -112,7 +112,8 @@ public final class LeavingTasks {
     } else if (TaskWaits.isForQuota(next)) {
       return leaving(task, Stage.WAITING, "", next.status().err());
     } else if (next.status().reason() instanceof Reason.NoSuitableNode) {
-      // For a task that is bound to a node, its own error is more specific.
+      // Explains the obstacles only for a task without a node. For a task that is bound to a node,
+      // the task's own error is more specific.
       String why = next.nodeId() == null ? obstacles.of(next) : "";
       return leaving(task, Stage.WAITING, "", why.isEmpty() ? next.status().err() : why);
     }

@@ -170,9 +170,9 @@ public record Tally(
   }
 
   /**
-   * Returns the time at which a running task has run long enough to count. If the task's status
-   * predates its node's last connection, the node is given a moment to confirm or correct that
-   * status.
+   * Returns the time at which a running task will have run long enough to count as stable. If the
+   * task's status predates its node's last connection, the node is given a moment to confirm or
+   * correct that status.
    */
   private static Instant steadyAt(View view, Task task, Duration steady) {
     Instant heard = task.meta().updatedAt();

@@ -39,7 +39,8 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
   public Account account(Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     WaitReasons waits = new WaitReasons(view, placement, now);
-    Set<String> problems = new LinkedHashSet<>(); // Two sources may report the same problem.
+    // Uses a set, because two sources may report the same problem.
+    Set<String> problems = new LinkedHashSet<>();
     problems.add(Relocation.remark(view, task, TaskErrors.forExplanation(view, task).err()));
     problems.add(VolumeHomes.awayFromData(view, task));
     if (task.status().isStopping()) {

@@ -49,7 +49,8 @@ public final class WaitReasons {
           && !before.serviceId().equals(task.serviceId())) {
         return "the task of the removed service of this name is stopping: " + before.status().err();
       }
-      // If set, the error names the dependency that the previous task keeps running for.
+      // The task's error, if it has one, names the dependency for which the previous task is kept
+      // running.
       String awaited = task.status().err();
       return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
     } else if (reason instanceof Reason.NoSuitableNode) {

@@ -91,7 +91,8 @@ final class Coverage {
     List<Peer> published = new ArrayList<>();
     for (Service service : view.services()) {
       if (!service.endpoint().ports().isEmpty()) {
-        published.add(new Peer("", service.qualifiedName(), "")); // its tasks may start later
+        // Adds the service itself as a peer, because its tasks may start later.
+        published.add(new Peer("", service.qualifiedName(), ""));
         peersOf(service.qualifiedName()).forEach(published::add);
       }
     }

@@ -423,7 +423,10 @@ final class FaultsApi implements Faults {
       return this;
     }
 
-    /** This is no error, because a test may check that a program makes no call. */
+    /**
+     * Logs and records a warning if this network fault has affected no connection. That is not an
+     * error, because a test may check that a program makes no call.
+     */
     private void warnIfWithoutEffect() {
       if (target == Target.NETWORK && added.stream().noneMatch(Rule::wasApplied)) {
         String warning =

@@ -42,8 +42,8 @@ record Route(
   }
 
   /**
-   * Returns the caller as the relay behind the load balancer must see it. A task that calls a
-   * published port counts as running on the node of that port.
+   * Returns the caller to which the fault injection relay behind the load balancer applies its
+   * rules. A task that calls a published port counts as running on the node of that port.
    */
   Peer behindBalancer() {
     return kind == Kind.PUBLISHED ? new Peer(to.node(), from.service(), from.slot()) : from;

@@ -102,7 +102,10 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
         node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
   }
 
-  /** Returns the peer that has called a balancer's address without passing a relay. */
+  /**
+   * Returns the peer that represents a client which has connected directly to the given address of
+   * the load balancer, without passing a fault injection relay.
+   */
   Peer client(InetSocketAddress frontend) {
     Peer node = entrance(frontend.getAddress());
     Ip address = Ip.of(frontend.getAddress());
@@ -117,7 +120,10 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
     return published ? Peer.ofApplication(node.node()) : node;
   }
 
-  /** The node through which a client from outside has come to a balancer's address. */
+  /**
+   * Returns the node through which a client outside of the swarm has reached the given address of
+   * the load balancer.
+   */
   private Peer entrance(InetAddress frontend) {
     View view = views.get();
     Peer own = ports == null ? nodeAt(view, Ip.of(frontend)) : null;
