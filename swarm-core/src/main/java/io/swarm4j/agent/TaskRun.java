@@ -34,7 +34,11 @@ import org.slf4j.LoggerFactory;
 final class TaskRun {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRun.class);
 
-  /** The name of the environment variable that holds a fenced task's fencing token. */
+  /**
+   * The name of the environment variable that holds a task's fencing token, a number that is higher
+   * for each new task of the slot. Only tasks that must never overlap with their replacement
+   * (fenced tasks) have it.
+   */
   static final String FENCING_TOKEN = "SWARM_FENCING_TOKEN";
 
   private final Agent agent;
@@ -179,8 +183,8 @@ final class TaskRun {
   }
 
   /**
-   * Resumes monitoring an adopted container when its first assignment arrives, starting from the
-   * status that the leader has stored.
+   * Resumes monitoring a container that the agent found at startup, when the first assignment for
+   * it arrives. Monitoring starts from the status that the leader has stored.
    */
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();

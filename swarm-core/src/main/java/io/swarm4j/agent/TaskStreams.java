@@ -57,7 +57,9 @@ final class TaskStreams {
         open(id, begin);
       }
     } else if (stream == null) {
-      return; // The stream has ended. The manager has either cancelled it or will receive its end.
+      // Ignores the message, because the stream has ended. The manager has either cancelled the
+      // stream or will receive its end.
+      return;
     } else if (part instanceof ToTask.Cancel) {
       open.remove(id);
       stream.cancel();

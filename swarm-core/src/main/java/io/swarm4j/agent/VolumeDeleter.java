@@ -29,8 +29,8 @@ final class VolumeDeleter {
   }
 
   /**
-   * Starts each of the leader's pending orders that is neither running nor done. An order that has
-   * failed is therefore retried when the leader repeats it.
+   * Starts each of the leader's pending volume deletions that is neither running nor done. A
+   * deletion that has failed is therefore retried when the leader repeats it.
    */
   void handle(List<String> texts) {
     List<VolumeDeletion> orders = texts.stream().map(VolumeDeletion::parse).toList();

@@ -130,8 +130,8 @@ final class AssignmentRouter {
   }
 
   /**
-   * Builds the assignment of a task. All assignments must be built here, so that {@link Leases}
-   * decides for every fenced task whether the session may run it.
+   * Builds the assignment of a task. All assignments must be built here, so that {@link Leases} can
+   * decide whether the session may run a task that requires a lease.
    */
   private Assignment assignment(Session session, View view, Task task) {
     return AssignmentSource.of(

@@ -310,8 +310,9 @@ public final class Dispatcher implements Reconciler {
     }
     for (ToManager.TaskReport task : report.tasks()) {
       if (leases.claim(session, task.task()) && !task.status().state().isTerminal()) {
-        // Agents of version 0.2.0 send no task inventory, so they claim a fenced task by reporting
-        // it.
+        // Sends the assignment again, now that the session holds the task's lease. Agents of
+        // version 0.2.0 do not list their tasks when they register, so they claim a lease by
+        // reporting the task.
         router.resend(task.task());
       }
     }

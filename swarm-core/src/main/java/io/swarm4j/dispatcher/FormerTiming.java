@@ -42,9 +42,9 @@ final class FormerTiming {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /**
-   * The number of heartbeat periods for which a node may continue to use the old setting. This
-   * covers the periods after which the node reacts to missing responses, their jitter, and one
-   * extra period.
+   * The number of heartbeat periods for which a node may continue to use the old timeouts after the
+   * swarm's settings have changed. This covers the periods after which the node reacts to missing
+   * responses, their jitter, and one extra period.
    */
   private static final int BEATS = 3;
 
@@ -113,8 +113,9 @@ final class FormerTiming {
   }
 
   /**
-   * Clears the stored wait once it no longer extends the lease of any task, so that later leaders
-   * do not wait again. Otherwise schedules another check.
+   * Clears the stored wait for leases that were granted under earlier settings, once it no longer
+   * extends the lease of any task. Later leaders then do not wait again. Otherwise schedules
+   * another check.
    */
   private void settle(Transaction tx) {
     MonotonicTime now = MonotonicTime.now(loop);
@@ -163,8 +164,8 @@ final class FormerTiming {
   }
 
   /**
-   * Returns how long a node that still uses the old settings may keep a fenced task, or null if the
-   * new settings already cover that time.
+   * Returns how long a node that still uses the swarm's old timeouts may keep running a task under
+   * its lease, or null if the new timeouts already cover that time.
    */
   private static @Nullable Duration formerLease(
       ClusterSpec before, ClusterSpec after, Transaction tx) {
@@ -177,8 +178,8 @@ final class FormerTiming {
     if (is == null) {
       return after.heartbeatPeriod().compareTo(before.heartbeatPeriod()) < 0 ? beats : null;
     }
-    // Only existing tasks count. Later tasks are sent to new sessions, which know the new setting
-    // (see NodeLiveness.committed).
+    // Considers only the existing tasks. Later tasks are sent to new sessions, which know the new
+    // timeouts (see NodeLiveness.committed).
     Duration longest = null;
     for (Task task : tx.tasks()) {
       if (!task.state().isTerminal() && tx.specOf(task).disconnect() instanceof Fence fence) {

@@ -93,10 +93,10 @@ final class Leases {
   }
 
   /**
-   * Creates the lease table.
+   * Creates the table of task leases.
    *
-   * @param silent called with the id of a node whose session is still open when one of its leases
-   *     expires
+   * @param silent called with the id of a node whose session is still open when the lease of one of
+   *     its tasks expires
    */
   Leases(Store store, Loop loop, Sessions sessions, Consumer<NodeId> silent) {
     this.store = store;
@@ -107,8 +107,9 @@ final class Leases {
   }
 
   /**
-   * Starts to track all assigned fenced tasks when this manager becomes the leader. Any of them may
-   * be running, so each lease is measured from now.
+   * Starts to track the leases of all assigned fenced tasks (tasks that may run only while they
+   * hold a lease) when this manager becomes the leader. Any of them may be running, so each lease
+   * is measured from now.
    */
   void begin(Control control, ControlLoop controlLoop, Transaction tx) {
     writes = controlLoop;
@@ -121,8 +122,8 @@ final class Leases {
   }
 
   /**
-   * Starts to track a fenced task whose assignment was just committed and has not been sent to its
-   * node yet.
+   * Starts to track the lease of a fenced task (one that may run only while it holds a lease). The
+   * task's assignment was just committed and has not been sent to its node yet.
    */
   void assigned(State state, Task task) {
     if (writes != null && !leases.containsKey(task.id())) {
@@ -176,8 +177,9 @@ final class Leases {
   }
 
   /**
-   * Returns the form in which a fenced task is sent to a session. Only the holder of the lease
-   * receives a task that it may run. Other sessions receive the task as orphaned.
+   * Returns the form in which a task that requires a lease is sent to an agent's session. Only the
+   * session that holds the lease receives a task that it may run. Other sessions receive the task
+   * as orphaned.
    */
   Task present(Session session, State state, Task task) {
     if (task.state().isTerminal()) {
@@ -192,9 +194,9 @@ final class Leases {
         return awaitsLostLeases(state, task) ? task.withDesiredState(TaskState.READY) : task;
       }
       if (session.isOfSoleProcess()) {
-        // No other process can have the task. It is marked as started, and an agent reports a
-        // started task that it does not know as terminated. No task therefore starts twice with the
-        // same fencing token.
+        // Gives the lease to this session, because no other process can have the task. The task is
+        // sent as already started. An agent reports a started task that it does not know as
+        // terminated, so no task starts twice with the same fencing token.
         claim(session, task.id());
         return task.state().isBefore(TaskState.STARTING)
             ? task.withStatus(task.status().withState(TaskState.STARTING))

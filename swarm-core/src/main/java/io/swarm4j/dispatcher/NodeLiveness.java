@@ -55,8 +55,9 @@ final class NodeLiveness {
   private static final double HEARTBEAT_JITTER = 0.1;
 
   /**
-   * The time per open session over which nodes spread their reconnection attempts. Agents interpret
-   * a total spread of 500 ms as a swarm that is large enough for {@link ReconnectGrace}.
+   * The time over which nodes spread their reconnection attempts, for each open session. Agents
+   * take a total of 500 ms as the sign that the swarm is large enough for the leader to give them
+   * extra time (see {@link ReconnectGrace}).
    */
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 
@@ -230,7 +231,7 @@ final class NodeLiveness {
 
   /**
    * Returns the time over which nodes should spread their reconnection attempts. It is capped at
-   * half of the heartbeat timeout, so a node that alone has lost its connection still has the other
+   * half of the heartbeat timeout. A single node that loses its connection thus still has the other
    * half to reconnect.
    */
   private Duration spread() {
@@ -260,7 +261,9 @@ final class NodeLiveness {
     Duration silent = session.lastHeard.until(now);
     Duration grace = grace(DockerTiming.GRACE_BEATS);
     if (silence.isRunning(session.node)) {
-      watch(session, grace); // With a failover time, the lease timer detects the failure.
+      // Only schedules another check. In a swarm with a configured failover time, the node's lease
+      // timer detects the failure instead.
+      watch(session, grace);
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));
     } else if (due.plus(period()).isBefore(now)) {

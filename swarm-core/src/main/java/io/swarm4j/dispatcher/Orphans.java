@@ -30,8 +30,8 @@ public final class Orphans {
   }
 
   /**
-   * Marks the non-terminal tasks of a node as orphaned, except for fenced tasks, which terminate
-   * when their {@linkplain Leases lease} expires.
+   * Marks the non-terminal tasks of a node as orphaned. Skips fenced tasks, which may run only
+   * while they hold a {@linkplain Leases lease} and terminate when it expires.
    */
   static void orphanUnheld(Transaction tx, NodeId node, String why) {
     tx.tasksOn(node).stream()
@@ -44,8 +44,9 @@ public final class Orphans {
   }
 
   /**
-   * Marks the tasks of a node that has been down for too long as orphaned. Skips fenced tasks, and
-   * tasks that are kept until their node returns.
+   * Marks the tasks of a node that has been down for too long as orphaned. Skips tasks that must
+   * never overlap with their replacement (fenced tasks), and tasks that are kept until their node
+   * returns.
    */
   static void orphanLost(Transaction tx, NodeId node, String why) {
     for (Task task : tx.tasksOn(node)) {

@@ -29,7 +29,10 @@ final class ReconnectGrace {
   /** The number of heartbeat periods in which nodes must find and register with a new leader. */
   static final int ELECTION_BEATS = 6;
 
-  /** The minimum number of nodes without a session for which the leader extends its wait. */
+  /**
+   * The minimum number of nodes without a session at which the leader gives nodes extra time to
+   * reconnect.
+   */
   private static final int MANY = 250;
 
   private static final Duration PER_NODE = Duration.ofMillis(20);
@@ -53,8 +56,8 @@ final class ReconnectGrace {
   }
 
   /**
-   * Adds a node to the awaited nodes or removes it, according to its current state, and adjusts the
-   * deadline.
+   * Adds a node to the nodes whose reconnection the leader awaits, or removes it, according to the
+   * node's current state. Then adjusts the deadline for reconnecting.
    */
   void note(Transaction tx, NodeId id) {
     Node node = tx.node(id);
@@ -70,10 +73,12 @@ final class ReconnectGrace {
   }
 
   /**
-   * Restarts the wait, in proportion to the number of nodes that are still awaited. This is called
-   * only when that number reaches a new maximum or minimum. The wait thus continues while nodes
-   * reconnect, however slowly, but a flapping node cannot keep dead nodes from being marked as
-   * down.
+   * Restarts the extra time that nodes get to reconnect, in proportion to the number of nodes that
+   * are still awaited.
+   *
+   * <p>This method is called only when that number reaches a new maximum or minimum. The wait thus
+   * continues while nodes reconnect, however slowly, but a flapping node cannot keep dead nodes
+   * from being marked as down.
    */
   private void waitForTheRest(Transaction tx) {
     fewest = awaited.size();
@@ -84,14 +89,14 @@ final class ReconnectGrace {
     return NodeTiming.of(tx.cluster().spec()).minReconnectGrace();
   }
 
-  /** Checks whether the extended wait for reconnecting nodes is still in progress. */
+  /** Checks whether the extra time that the leader gives nodes to reconnect has not elapsed yet. */
   private boolean lasts() {
     return until.isAfter(MonotonicTime.now(loop));
   }
 
   /**
-   * Checks whether the extended wait currently applies to a node, or to nodes in general if {@code
-   * node} is null.
+   * Checks whether the leader is currently giving a node extra time to reconnect, because many
+   * nodes are reconnecting at once. If {@code node} is null, checks this for nodes in general.
    */
   boolean covers(@Nullable Node node) {
     return lasts() && (node == null || !isSilentManager(node));
@@ -108,8 +113,8 @@ final class ReconnectGrace {
   }
 
   /**
-   * Calls {@code giveUp} after the {@code usual} timeout, or later if the extended wait is still in
-   * progress.
+   * Calls {@code giveUp} after the {@code usual} timeout for a node's reconnection, or later while
+   * the leader gives nodes extra time because many are reconnecting at once.
    *
    * @param node the awaited node, or null if the timeout applies to all nodes
    */
@@ -127,7 +132,7 @@ final class ReconnectGrace {
         });
   }
 
-  /** Resets the wait when this manager loses leadership. */
+  /** Resets the extra time that nodes get to reconnect, when this manager loses leadership. */
   void end() {
     awaited.clear();
     until = MonotonicTime.now(loop);

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Detects nodes whose lease has expired in a swarm with a failover time. Each node has a timer that
- * restarts with every heartbeat and keeps running when the node's session closes. This class is
- * confined to the manager's loop.
+ * Detects nodes that have been silent for longer than their lease, the time-limited permission to
+ * run tasks that heartbeats renew. It is used only in a swarm with a configured failover time. Each
+ * node has a timer that restarts with every heartbeat and keeps running when the node's session
+ * closes. This class is confined to the manager's loop.
  */
 final class SilenceTimers {
   private final Loop loop;
@@ -56,7 +57,8 @@ final class SilenceTimers {
     Runnable check =
         () -> {
           if (MonotonicTime.now(loop).isAfter(late)) {
-            // The timer fired late, so this manager was paused. Process queued heartbeats first.
+            // The timer fired late, so this manager was paused. Waits one more heartbeat period, so
+            // that queued heartbeats are processed first.
             expireAfter(node, beat, beat);
           } else {
             timers.remove(node);

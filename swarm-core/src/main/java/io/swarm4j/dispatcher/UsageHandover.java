@@ -54,8 +54,8 @@ final class UsageHandover {
   }
 
   /**
-   * Returns a stage that completes once this leader has received the totals that earlier leaders
-   * reported. The stage fails if too few managers register within five seconds.
+   * Returns a stage that completes once this leader has received the resource usage totals that
+   * earlier leaders reported. The stage fails if too few managers register within five seconds.
    */
   CompletionStage<Void> received() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -89,8 +89,8 @@ final class UsageHandover {
   }
 
   /**
-   * Checks whether a majority of the managers has registered, or no further manager is expected to
-   * register.
+   * Checks whether the agents of a majority of the managers have registered with the new leader, or
+   * no further manager is expected to register.
    */
   private static boolean haveRegistered(State state) {
     List<NodeState> states = managers(state).stream().map(node -> node.status().state()).toList();

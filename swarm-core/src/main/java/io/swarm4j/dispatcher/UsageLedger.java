@@ -250,8 +250,8 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Returns the id of a scope's account, or null if the scope is removed. The accounts of a removed
-   * scope are deleted with the scope.
+   * Returns the id of the account that holds a scope's resource usage totals, or null if the scope
+   * is removed. The accounts of a removed scope are deleted with the scope.
    */
   private static @Nullable UsageAccountId scopeAccount(State state, String name) {
     if (name.isEmpty()) {

@@ -81,7 +81,8 @@ final class UsageSurvey {
     this.streams = streams;
     this.ledger = ledger;
     this.at = loop.now();
-    // Nodes may still be connecting to a new leader.
+    // Waits for disconnected nodes only shortly after an election, while they may still be
+    // connecting to the new leader.
     this.awaitNodesUntil = handover.ledSince().plus(UsageRequest.LIMIT);
   }
 

@@ -31,8 +31,8 @@ public record Relocation(String task, String from, String to, String why) {
    */
   public static @Nullable Relocation to(State state, Task successor) {
     Takeover takeover = successor.takeover();
-    // The replacement can land on the original node, for example if the drain was cancelled before
-    // another node was found.
+    // Detects a replacement that was placed on the original node, which is no move. This happens,
+    // for example, if the drain was cancelled before another node was found.
     boolean isBack =
         takeover != null
             && takeover.from().equals(successor.nodeId())
@@ -104,7 +104,8 @@ public record Relocation(String task, String from, String to, String why) {
       if (next.generation() > task.generation()) {
         Takeover takeover = next.takeover();
         if (takeover == null || !takeover.isMove() || !takeover.from().equals(task.nodeId())) {
-          break; // This task and all later ones replace a different predecessor.
+          // Stops searching, because this task and all later ones replace a different predecessor.
+          break;
         }
         last = next;
       }

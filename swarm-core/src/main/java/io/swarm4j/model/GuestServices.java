@@ -27,8 +27,8 @@ public final class GuestServices {
   public static final String CONTAINER_LABEL = LABEL + ".container";
 
   /**
-   * The container label that holds the address of the DNS server that the node has inserted before
-   * the servers that the client requested.
+   * The label of a standalone container that holds the address of a DNS server. The node has
+   * inserted this server before the DNS servers that the client requested for the container.
    */
   public static final String SERVER_LABEL = LABEL + ".dns";
 

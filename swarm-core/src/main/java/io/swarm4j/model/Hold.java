@@ -31,7 +31,10 @@ public record Hold(
     List<String> completedJobs,
     boolean promoted) {
 
-  /** The stage of a held release, which identifies what the release is waiting for. */
+  /**
+   * The stage of a spec change that must wait before it replaces tasks (a held release). The stage
+   * identifies what the change is waiting for.
+   */
   public enum Stage {
     /** The release is waiting for the jobs in {@link UpdatePolicy#before()} to complete. */
     JOBS,
@@ -67,7 +70,8 @@ public record Hold(
   }
 
   /**
-   * {@return a copy of this hold in the given stage, or this hold if it is already in that stage}
+   * {@return a copy of this status in the given stage, or this status if it is already in that
+   * stage}
    *
    * @param next the stage to enter
    * @param now the current time, which is recorded as the start of the new stage
@@ -79,9 +83,10 @@ public record Hold(
   }
 
   /**
-   * {@return a copy of this hold with updated progress of the jobs that run before the release}
+   * {@return a copy of this status with updated progress of the jobs that must complete before the
+   * update proceeds}
    *
-   * @param first the number of the first run that counts for this release, for each job by name
+   * @param first the number of the first run that counts for this update, for each job by name
    * @param completed the names of the jobs that have completed such a run
    */
   public Hold withJobs(Map<String, Integer> first, List<String> completed) {

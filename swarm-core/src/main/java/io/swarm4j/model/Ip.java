@@ -59,7 +59,7 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
                 // The patterns match only address literals, so this call performs no DNS lookup.
                 text));
       } catch (UnknownHostException malformed) {
-        // The check below reports the malformed address.
+        // Falls through to the check below, which reports the malformed address.
       }
     }
     Check check = Check.of("Ip");

@@ -108,7 +108,7 @@ public record MovePolicy(
    */
   public record Allowance(int count, boolean isPercent) {
     /**
-     * Creates and validates an allowance.
+     * Creates and validates a limit on a number of tasks.
      *
      * @param count the number of tasks, or the percentage from 0 to 100
      * @param isPercent whether {@code count} is a percentage
@@ -125,7 +125,7 @@ public record MovePolicy(
     }
 
     /**
-     * {@return an allowance of a fixed number of tasks}
+     * {@return a limit that is a fixed number of tasks}
      *
      * @param count the number of tasks
      * @throws InvalidSpecException if the count is negative
@@ -161,7 +161,7 @@ public record MovePolicy(
     }
 
     /**
-     * {@return the number of tasks that this allowance permits for a service of the given size}
+     * {@return the number of tasks that this limit permits for a service of the given size}
      *
      * @param wanted the desired number of tasks of the service
      */

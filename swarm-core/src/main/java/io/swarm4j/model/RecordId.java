@@ -35,7 +35,8 @@ public record RecordId(long hi, long lo) implements Id {
   public static RecordId of(String scope, String kind, String name) {
     byte[] key = (scope + "/" + kind + "/" + name).getBytes(StandardCharsets.UTF_8);
     try {
-      // Tenants choose names, so the hash must resist deliberate collisions.
+      // Uses a cryptographic hash, because tenants choose the names and could otherwise cause
+      // collisions on purpose.
       ByteBuffer hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key));
       return new RecordId(hash.getLong(), hash.getLong());
     } catch (NoSuchAlgorithmException impossible) {

@@ -576,7 +576,10 @@ public record ServiceSpec(
                 old.memorySwappiness())));
   }
 
-  /** Returns a copy of the list in which the element replaces the one with its key, or is last. */
+  /**
+   * Returns a copy of the list in which {@code element} replaces the element with the same key, or
+   * is appended if there is none.
+   */
   private static <T> List<T> put(List<T> list, T element, Function<T, String> key) {
     List<T> changed = new ArrayList<>(list);
     changed.replaceAll(old -> key.apply(old).equals(key.apply(element)) ? element : old);

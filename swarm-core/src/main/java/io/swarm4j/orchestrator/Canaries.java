@@ -38,7 +38,7 @@ final class Canaries {
 
   /**
    * Changes the number of canary slots to {@code count}. Removes the tasks of surplus slots, and
-   * canary tasks that run an earlier release.
+   * canary tasks that run an outdated spec.
    *
    * @return the service with its new canary slots; the caller must store it
    */

@@ -82,14 +82,16 @@ final class ClockSteps {
   }
 
   /**
-   * Returns the bounds of the true time, or an empty value while too few managers have reported.
+   * Returns the earliest and latest possible current time according to the managers' clocks, or an
+   * empty value while too few managers have reported their clocks.
    */
   static Optional<SwarmClock.Bounds> bounds(Control control, Transaction tx) {
     if (control instanceof Known known && known.steps().loop instanceof SwarmClock clock) {
       return clock.bounds(
           (int) tx.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).count());
     }
-    return Optional.of(new SwarmClock.Bounds(tx.now(), tx.now())); // The managers share one clock.
+    // Uses the leader's time as both bounds, because the managers share one clock.
+    return Optional.of(new SwarmClock.Bounds(tx.now(), tx.now()));
   }
 
   /**

@@ -105,7 +105,9 @@ public final class ConstraintEnforcer implements Reconciler {
     String detail = "node " + node.hostname() + " " + what;
     if (task.slot() instanceof SlotKey.OnNode
         && !service.stable().spec().task().placement().allows(node)) {
-      return; // A global task cannot move to another node. GlobalMoves stops it instead.
+      // Skips a task of a global service, because it cannot move to another node. GlobalMoves stops
+      // it instead.
+      return;
     }
     if (MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
         != OnPlacementChange.NEW_TASKS) {

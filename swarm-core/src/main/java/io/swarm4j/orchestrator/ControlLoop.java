@@ -177,7 +177,7 @@ public final class ControlLoop implements AutoCloseable {
       return;
     }
     if (store.inFlight() >= MAX_IN_FLIGHT) {
-      return; // The next commit schedules another turn.
+      return; // Does nothing now, because the next commit schedules another iteration.
     }
     again = false;
     steps.check();

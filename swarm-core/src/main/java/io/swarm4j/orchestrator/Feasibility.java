@@ -23,8 +23,8 @@ final class Feasibility {
   private Feasibility() {}
 
   /**
-   * Returns the reason why no node can run a task of the current spec, in which case a roll-out
-   * would only stop running tasks. Returns an empty string if a node qualifies, if no task is
+   * Returns the reason why no node can run a task of the service's current spec. A roll-out would
+   * then only stop running tasks. Returns an empty string if a node qualifies, if no task is
    * running, or if the service is global.
    */
   static String obstacle(Transaction tx, Service service) {

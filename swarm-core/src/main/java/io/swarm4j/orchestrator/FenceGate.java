@@ -33,8 +33,8 @@ final class FenceGate {
   }
 
   /**
-   * Returns the tasks that must terminate before {@code next} may start. The list is empty if
-   * {@code next} is not fenced.
+   * Returns the tasks that must terminate before {@code next} may start. The list is empty unless
+   * {@code next} is fenced, that is, must never overlap with another task of its slot.
    */
   static List<Task> holdersBefore(Transaction tx, Task next) {
     return tx.specOf(next).isFenced()
@@ -43,8 +43,9 @@ final class FenceGate {
   }
 
   /**
-   * Returns the tasks that may still be running in a fenced slot. Excludes tasks that are
-   * themselves waiting to start, and active tasks of another run of the same job.
+   * Returns the tasks that may still be running in a slot whose tasks must never overlap (a fenced
+   * slot). Excludes tasks that are themselves waiting to start, and active tasks of another run of
+   * the same job.
    */
   static List<Task> holders(Transaction tx, ServiceId service, SlotKey slot, int iteration) {
     List<Task> holders = new ArrayList<>(ofRemovedNamesakes(tx, service, slot));

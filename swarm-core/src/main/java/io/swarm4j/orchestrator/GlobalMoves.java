@@ -71,7 +71,10 @@ final class GlobalMoves {
     changed.add(service.id());
   }
 
-  /** Marks the services with leaving tasks for another check if the changes can affect them. */
+  /**
+   * Marks the global services whose tasks are waiting to leave a node for another check, if the
+   * changes can affect them.
+   */
   void follow(List<Change> changes) {
     if (leaving.isEmpty()) {
       return;
@@ -86,8 +89,9 @@ final class GlobalMoves {
   }
 
   /**
-   * Stops the leaving tasks that no longer have to wait for tasks on other nodes. Must be called
-   * after the tasks for all eligible nodes have been created.
+   * Stops the tasks of global services that must leave their node and no longer have to wait for
+   * tasks on other nodes to start. Must be called after the tasks for all eligible nodes have been
+   * created.
    */
   void work(Transaction tx) {
     for (ServiceId id : changed) {

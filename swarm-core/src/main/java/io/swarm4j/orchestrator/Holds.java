@@ -45,8 +45,8 @@ final class Holds {
   }
 
   /**
-   * Returns a copy of the service whose failed held release starts another attempt. Jobs that have
-   * already completed do not run again.
+   * Returns a copy of the service that retries an update which failed while it was waiting for jobs
+   * or canaries. Jobs that have already completed do not run again.
    */
   static Service resumed(Transaction tx, Service service) {
     Hold hold = Objects.requireNonNull(service.hold());
@@ -63,8 +63,8 @@ final class Holds {
   }
 
   /**
-   * Returns a copy of the service whose hold requires the canaries to run the current spec version.
-   * This causes existing canaries to be replaced.
+   * Returns a copy of the service whose waiting update requires the canaries to run the current
+   * spec version. This causes existing canaries to be replaced.
    */
   static Service renewed(Service service) {
     Hold hold = Objects.requireNonNull(service.hold());
@@ -72,7 +72,8 @@ final class Holds {
   }
 
   /**
-   * Returns a copy of the service whose held release is marked as promoted.
+   * Returns a copy of the service in which the update that is waiting for jobs, canaries or
+   * approval (the held release) is marked as approved.
    *
    * @throws ConflictException if no release is held, or the held release has failed
    */
@@ -124,7 +125,7 @@ final class Holds {
   }
 
   /**
-   * Checks whether a spec belongs to a release that requires a hold, and whose roll-out began but
+   * Checks whether a spec must wait for jobs, canaries or approval, and its roll-out began but
    * never completed. A rollback to such a spec must not skip its jobs and canaries.
    */
   static boolean wasNeverRolledOut(Service service, ServiceSpec spec) {

@@ -156,7 +156,10 @@ public final class JobScheduler implements Reconciler {
     return upTo != null && upTo.isAfter(now.plus(ON_TIME));
   }
 
-  /** Returns the time that has certainly come, or the leader's time while that is not known. */
+  /**
+   * Returns the latest time that has certainly been reached according to the managers' clocks, or
+   * the leader's time while too few managers have reported their clocks.
+   */
   private Instant scheduleTime(Transaction tx) {
     return ClockSteps.bounds(control, tx).map(Bounds::earliest).orElse(tx.now());
   }

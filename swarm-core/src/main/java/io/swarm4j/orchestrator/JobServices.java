@@ -64,8 +64,8 @@ final class JobServices {
   }
 
   /**
-   * Handles a change of the job's spec. A job that runs on deployment cancels its active runs and
-   * starts a new run. Other jobs let their active runs finish.
+   * Handles a change of the job's spec. A job that runs whenever its spec changes cancels its
+   * active runs and starts a new run. Other jobs let their active runs finish.
    */
   private static Service takeNotice(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);

@@ -91,7 +91,7 @@ public final class JobWrites {
     return Math.max(status.iteration() + 1, isCalled ? Epochs.lowestRunNumber(tx.revision()) : 0);
   }
 
-  /** The first number of a row of slots that no other run uses. */
+  /** Returns the first number of a consecutive range of slots that no other run of the job uses. */
   private static int freeSlots(Transaction tx, Service service, JobStatus status) {
     if (!(service.spec().mode() instanceof ServiceMode.ReplicatedJob mode)) {
       return 0;

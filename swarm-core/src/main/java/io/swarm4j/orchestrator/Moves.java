@@ -191,7 +191,9 @@ final class Moves {
       Takeover takeover = departure.from(task, UpdateOrder.STOP_FIRST);
       Reason why =
           task.status().reason() instanceof Reason.NodeLost gone && isConnected(tx, task)
-              ? gone // The task was already lost when its node restarted.
+              // Keeps the existing reason, because the task was already lost when its node
+              // restarted.
+              ? gone
               : Takeovers.reason(takeover);
       restarts.restart(tx, service, task, why, Takeovers.error(takeover));
       return;
@@ -364,7 +366,8 @@ final class Moves {
   private static boolean isCalledFor(State state, Service service, Task task, Cause cause) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     if (node == null) {
-      return false; // The tasks of a removed node are replaced as lost tasks instead.
+      // No move is needed, because the tasks of a removed node are replaced as lost tasks instead.
+      return false;
     }
     return switch (cause) {
       case DRAIN -> node.spec().availability() == Availability.DRAIN;
@@ -434,7 +437,9 @@ final class Moves {
 
   private Task begin(Transaction tx, Service present, Task task, Departure departure) {
     Service service = ServiceWrites.forSuccessorOf(tx, present, task);
-    // While a release is held, the stable spec can be fenced even if the new spec is not.
+    // Stops the old task first if the spec forbids overlapping tasks (is fenced). While an update
+    // waits for jobs, canaries or approval, the stable spec can be fenced even if the new spec is
+    // not.
     UpdateOrder order =
         service.spec().isFenced()
             ? UpdateOrder.STOP_FIRST

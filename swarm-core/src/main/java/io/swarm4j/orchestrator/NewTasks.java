@@ -19,16 +19,16 @@ final class NewTasks {
   private NewTasks() {}
 
   /**
-   * Creates a task that starts as soon as possible. The task waits only for the services that it
-   * depends on and, if it is fenced, for the earlier tasks of its slot.
+   * Creates a task that starts as soon as the services that it depends on allow. If the tasks of
+   * its slot must never overlap, it also waits for the earlier ones to terminate.
    */
   static Task create(Control control, Transaction tx, Service service, SlotKey slot) {
     return create(control, tx, service, slot, 0);
   }
 
   /**
-   * Creates a task for a run of a job. The task starts as soon as its dependencies and, if it is
-   * fenced, the earlier tasks of its slot allow.
+   * Creates a task for a run of a job. The task starts as soon as its dependencies are satisfied.
+   * If the tasks of its slot must never overlap, it also waits for the earlier ones to terminate.
    *
    * @param iteration the number of the run, or 0 if the service is not a job
    */

@@ -162,9 +162,9 @@ final class PendingStarts {
   }
 
   /**
-   * Checks whether the next task of a slot must wait for {@code old} to terminate. A fenced task is
-   * always awaited. Any other task is awaited only while its node is not down and its program has
-   * not exited or been killed.
+   * Checks whether the next task of a slot must wait for {@code old} to terminate. A fenced task,
+   * which must never overlap with its replacement, is always awaited. Any other task is awaited
+   * only while its node is not down and its program has not exited or been killed.
    */
   static boolean mustBeAwaited(Transaction tx, Task old) {
     Node node = nodeOf(tx, old);
@@ -253,13 +253,15 @@ final class PendingStarts {
   }
 
   /**
-   * Schedules the timeout after which new tasks stop waiting for a predecessor. A fenced
-   * predecessor has no timeout.
+   * Schedules the timeout after which new tasks stop waiting for a predecessor. There is no timeout
+   * if the predecessor must never overlap with its replacement (is fenced).
    */
   private void giveUpLater(Transaction tx, TaskId predecessor) {
     Task task = tx.task(predecessor);
     if (task == null) {
-      return; // The task was deleted in the same transaction. A later change reports that.
+      // Does nothing, because the task was deleted in the same transaction. A later change reports
+      // the deletion.
+      return;
     }
     if (!tx.specOf(task).isFenced()) {
       control.after(tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> giveUp(later, predecessor));
@@ -282,8 +284,9 @@ final class PendingStarts {
   }
 
   /**
-   * Stops waiting for the predecessors on a node that is down or removed. Fenced predecessors are
-   * still awaited, and so are predecessors whose successor is on the same down node.
+   * Stops waiting for the predecessors on a node that is down or removed. Predecessors that must
+   * never overlap with their successor (fenced tasks) are still awaited, and so are predecessors
+   * whose successor is on the same down node.
    */
   void lost(Node node, Transaction tx) {
     for (TaskId predecessor : List.copyOf(byPredecessor.keySet())) {
@@ -315,8 +318,9 @@ final class PendingStarts {
   }
 
   /**
-   * Restores the wait reason of a prepared task after the task has been assigned a node, or its
-   * node has returned. Until then, the task's status explained the problem with the node instead.
+   * Restores the reason why a prepared task is waiting to start, after the task has been assigned a
+   * node or its node has returned. Until then, the task's status explained the problem with the
+   * node instead.
    */
   void placed(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
@@ -376,8 +380,8 @@ final class PendingStarts {
   }
 
   /**
-   * Tracks a fenced task that the {@link FenceGate} has blocked, so that its start is retried when
-   * the earlier tasks of its slot have terminated.
+   * Tracks a task that the {@link FenceGate} has blocked because it must not overlap with the
+   * earlier tasks of its slot. The start is retried when those tasks have terminated.
    */
   void awaitGate(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;

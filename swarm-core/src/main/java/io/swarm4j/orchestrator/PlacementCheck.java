@@ -52,7 +52,8 @@ final class PlacementCheck {
       NodeId home = LocalData.home(state, service.id(), slot);
       Node node = home == null ? null : state.node(home);
       if (node != null && !takes(node, Set.of()) && node.id().equals(oneAfter(old))) {
-        // Replace the old task in place, so that the new task stays with its volume data.
+        // Returns false so that the old task is replaced on its own node, which keeps the new task
+        // with its volume data.
         return false;
       }
     }

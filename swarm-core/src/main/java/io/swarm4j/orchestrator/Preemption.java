@@ -99,7 +99,9 @@ public final class Preemption implements Reconciler {
         tx.tasksOf(service.id()).forEach(task -> consider(tx, task));
       }
     }
-    if (!waiting.isEmpty()) { // An earlier leader may already have preempted tasks for them.
+    // Waits for the tasks that are already stopping, because an earlier leader may have preempted
+    // them for the waiting tasks.
+    if (!waiting.isEmpty()) {
       List<TaskId> ending =
           tx.tasks().stream()
               .filter(task -> !task.isDesiredAlive() && isEnding(tx, task.id()))
@@ -173,8 +175,8 @@ public final class Preemption implements Reconciler {
   }
 
   /**
-   * Attempts preemption for the highest-priority tasks in {@code among}. Skips tasks whose earlier
-   * victims are still stopping.
+   * Tries to make room for the highest-priority tasks in {@code among} by stopping tasks of lower
+   * priority. Skips a task if the tasks that were stopped for it earlier are still stopping.
    */
   private void search(Transaction tx, Collection<TaskId> among) {
     List<Task> next =

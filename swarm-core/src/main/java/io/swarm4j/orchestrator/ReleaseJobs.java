@@ -17,20 +17,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the jobs that must complete before a held release may proceed, one after another.
+ * Runs the jobs that must complete before a service's update may proceed, one after another.
  *
- * <p>The {@link Hold} stores the number of each job's first run that counts for the release, and
+ * <p>The {@link Hold} stores the number of each job's first run that counts for the update, and
  * starting a run is a write to the same store. A new leader therefore sees the runs that an earlier
- * leader has started, and services that are released together share one run of a job.
+ * leader has started, and services that are updated together share one run of a job.
  */
 final class ReleaseJobs {
   private ReleaseJobs() {}
 
   /**
-   * The progress of the jobs of a held release.
+   * The progress of the jobs that must complete before a service's update may proceed.
    *
-   * @param hold the hold, updated with the runs that count and the jobs that have completed
-   * @param awaited describes the job that the release is waiting for or that has failed; empty if
+   * @param hold the status of the waiting update, with the runs that count and the jobs that have
+   *     completed
+   * @param awaited describes the job that the update is waiting for or that has failed; empty if
    *     all jobs have completed
    */
   record Progress(Hold hold, String awaited, boolean failed) {}
@@ -73,8 +74,9 @@ final class ReleaseJobs {
   }
 
   /**
-   * Checks that, in the given state, none of the job runs that count for a hold has started yet. A
-   * job that runs whenever its spec changes may already have started one such run.
+   * Checks that the job runs which a waiting update requires have not started yet in the given
+   * state. As an exception, a job that runs whenever its spec changes may already have started one
+   * such run.
    */
   static boolean areAhead(State state, Service service, Hold hold) {
     return hold.firstRuns().entrySet().stream()
@@ -87,7 +89,7 @@ final class ReleaseJobs {
   }
 
   /**
-   * Checks whether a task belongs to a job that a held release is waiting for, and has been
+   * Checks whether a task belongs to a job that a service's update is waiting for, and has been
    * assigned to a node. If such a task is lost with its node, a replacement might do the job's work
    * a second time.
    */
@@ -169,9 +171,11 @@ final class ReleaseJobs {
   }
 
   /**
-   * Returns the run that determines a job's result for a release, considering only runs numbered
-   * {@code from} or higher. This is a completed run whose spec is equivalent to the job's current
-   * spec, or else the latest run if it has the current spec. Returns null if there is neither.
+   * Returns the run of a job that determines whether an update which waits for the job may proceed.
+   * Only runs numbered {@code from} or higher are considered.
+   *
+   * <p>The result is a completed run whose spec is equivalent to the job's current spec, or else
+   * the latest run if it has the current spec. It is null if there is neither.
    */
   private static @Nullable JobRun decisive(Service job, JobStatus status, int from) {
     for (JobRun run : status.runs()) {

@@ -36,8 +36,8 @@ import java.util.Set;
  */
 final class Releases {
   /**
-   * The delay before the release jobs of a stack's service start. The docker CLI deploys a stack
-   * one service at a time, so the new spec of a job may arrive after the service.
+   * The delay before the jobs that precede the update of a stack's service start. The docker CLI
+   * deploys a stack one service at a time, so the new spec of a job may arrive after the service.
    */
   private static final Duration REST_OF_STACK = Duration.ofSeconds(2);
 

@@ -257,7 +257,8 @@ final class ReplicatedServices {
 
   private void replaceLost(Transaction tx, Service service, Task task, NodeId node) {
     Node from = tx.node(node);
-    // The task has not taken over yet, so it needs no gradual move.
+    // Replaces the task immediately. It has not taken over from its predecessor yet, so it needs no
+    // gradual move.
     if (!Takeovers.predecessors(tx, task).isEmpty()) {
       restarts.restart(tx, service, task, LostNodes.reason(from, node), "");
       return;

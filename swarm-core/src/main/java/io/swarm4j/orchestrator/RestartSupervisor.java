@@ -151,8 +151,10 @@ public final class RestartSupervisor implements Reconciler {
 
   /**
    * Handles a task whose program has exited or was killed but cannot terminate completely, for
-   * example because a thread ignores interrupts. The slot's next task need not wait for it, unless
-   * the task is fenced or the restart policy depends on how the task terminates.
+   * example because a thread ignores interrupts.
+   *
+   * <p>The slot's next task need not wait for such a task. It waits only if the two must never
+   * overlap (are fenced), or if the restart policy depends on how the task terminates.
    */
   private void lingers(Transaction tx, TaskId id) {
     Task task = tx.task(id);
@@ -377,9 +379,11 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Returns the restart delay after {@code old}, including the backoff for quick failures. There is
-   * no delay if the task's node is drained. In a swarm with a failover time, there is also no delay
-   * unless the task terminated on its own, because a delay would exceed that time.
+   * Returns the restart delay after {@code old}, including the backoff for quick failures.
+   *
+   * <p>There is no delay if the task's node is drained. If the swarm has a failover time (a limit
+   * on how long work may take to move off a lost node), the delay applies only to a task that
+   * terminated on its own. Any other delay would exceed that limit.
    */
   private static Duration delay(
       Transaction tx, RestartPolicy policy, RestartHistory history, @Nullable Task old) {

@@ -92,7 +92,9 @@ public final class RoleChanges implements Reconciler {
     }
     NodeId id = node.id();
     leaving.put(id, node.meta().version());
-    asked // Wait for the commit, so that the removal follows any earlier admission to the group.
+    // Waits for the commit first, so that the removal from the Raft group follows any earlier
+    // admission to it.
+    asked
         .committed()
         .thenCompose(done -> remove.apply(id))
         .whenComplete(

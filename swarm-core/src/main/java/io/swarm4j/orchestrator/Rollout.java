@@ -155,16 +155,16 @@ final class Rollout {
   }
 
   /**
-   * Checks whether this roll-out still applies to a changed service. This requires the same release
-   * and the same direction, update or rollback.
+   * Checks whether this roll-out still applies to a changed service. This requires that the change
+   * replaces no task, and that the direction (update or rollback) is the same.
    */
   boolean isOf(Service present, boolean isRollback) {
     return rollback == isRollback && OutdatedTasks.isOfSameRelease(spec, present.spec());
   }
 
   /**
-   * Continues the roll-out with a changed spec of the same release, and with that spec's policy and
-   * order.
+   * Continues the roll-out after a spec change that replaces no task, such as scaling. The roll-out
+   * uses the new spec's policy and order from then on.
    */
   void follow(Service present, UpdatePolicy newPolicy, UpdateOrder newOrder) {
     boolean otherDeadline =
@@ -283,8 +283,8 @@ final class Rollout {
   }
 
   /**
-   * Checks whether a skipped slot could become schedulable when other tasks are placed, because the
-   * service has affinity or topology rules.
+   * Checks whether a slot that was skipped for lack of a suitable node could become schedulable
+   * when other tasks are placed. That is possible if the service has affinity or topology rules.
    */
   boolean seeksNeighbors() {
     return !withoutPlace.isEmpty() && spec.task().placement().hasRules();
@@ -365,7 +365,8 @@ final class Rollout {
       return;
     }
     List<Task> serving = old.stream().filter(task -> task.state() == TaskState.RUNNING).toList();
-    if (!serving.isEmpty()) { // Old tasks that are not running yet are no longer needed.
+    // Stops the old tasks that are not running yet, because they are no longer needed.
+    if (!serving.isEmpty()) {
       old.stream().filter(task -> !serving.contains(task)).forEach(task -> retire(tx, task));
     }
     Task next = begun;
@@ -478,7 +479,8 @@ final class Rollout {
     }
     byNewTask.remove(next.id());
     Task later = null;
-    // The successor of a move is kept, so that the move's timeout continues to run.
+    // Removes the replacement task unless it belongs to a move to another node. Such a task is kept
+    // so that the move's timeout continues to run.
     if (!Takeovers.isMove(next)) {
       TaskWrites.remove(
           tx, next, "no node could take the task while its predecessor was still running");
@@ -569,7 +571,8 @@ final class Rollout {
           && other.isDesiredAlive()
           && !OutdatedTasks.isOutdated(tx, present, other)) {
         byNewTask.put(other.id(), replacement);
-        if (RolloutProof.isAtWork(other)) { // The other task is already running as a stand-in.
+        // Treats the slot as running if the other task, which replaced the lost one, already runs.
+        if (RolloutProof.isAtWork(other)) {
           isRunning(tx, replacement);
         } else {
           replacement.runningSince = null;

@@ -80,9 +80,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether a service that a follower has written starts a held release based on an outdated
-   * view of its jobs. Such a write must be rejected, because an earlier job run would count for the
-   * new release.
+   * Checks whether a follower has written a service update that waits for jobs, based on an
+   * outdated view of the runs of those jobs. Such a write must be rejected, because a run that
+   * started earlier would count for the new update.
    */
   public static boolean overlooksRuns(Transaction newest, Service written) {
     Service present = newest.service(written.id());
@@ -120,7 +120,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether the current release is being rolled out, and at least one of its tasks has run.
+   * Checks whether the service's current spec is being rolled out, and at least one task of that
+   * spec has run.
    */
   private static boolean isSucceeding(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
@@ -131,9 +132,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Starts a rolling replacement of a service's tasks for a new version of a secret or config. This
-   * is not a new release, so no jobs run and nothing is held. A release that is already held stays
-   * held, and its canaries are replaced.
+   * Starts a rolling replacement of a service's tasks for a new version of a secret or config.
+   *
+   * <p>Unlike an ordinary update, this replacement does not run jobs or wait for canaries or
+   * approval. If an update is already waiting for those, it keeps waiting, and its canaries are
+   * replaced.
    *
    * @param spec the service's current spec, in which pinned references already point to the new
    *     version
@@ -196,7 +199,7 @@ public final class ServiceWrites {
 
   /**
    * Checks whether the roll-out of a service currently replaces no tasks, because it has failed or
-   * its release is held.
+   * is waiting for jobs, canaries or approval.
    */
   public static boolean isPaused(Service service) {
     return service.hold() != null || hasFailed(service);
@@ -264,8 +267,9 @@ public final class ServiceWrites {
 
   /**
    * Returns a view of the service with the spec that the replacement of {@code old} must run. While
-   * a roll-out is paused, a task that has to move keeps its own release, because a move is not a
-   * step of the roll-out. The current policies still govern how the task moves.
+   * a roll-out is paused, a task that has to move to another node is not updated to the new spec,
+   * because a move is not a step of the roll-out. The current policies still govern how the task
+   * moves.
    */
   static Service forSuccessorOf(Transaction tx, Service service, Task old) {
     if (service.hold() != null) {
@@ -294,9 +298,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Rolls a service back to an earlier spec at a user's request. A rollback is not held, unless the
-   * target release requires a hold and never completed its roll-out. Rolling back from a held
-   * release to the stable release aborts the held release.
+   * Rolls a service back to an earlier spec at a user's request.
+   *
+   * <p>A rollback normally does not wait for jobs, canaries or approval. It waits only if the
+   * target spec requires them and never completed its roll-out. If an update is still waiting for
+   * them, rolling back to the spec that ran before aborts that update.
    *
    * @param version the spec version to restore, usually {@link Service#previousVersion}
    * @throws NotFoundException if the service never had that version, or no longer retains it
@@ -313,8 +319,8 @@ public final class ServiceWrites {
         version == service.previousVersion() && isRollingOut(service)
             ? lastGood(service)
             : kept(service, version);
-    // Mark the release of an owned service as abandoned, or its controller would undo the rollback
-    // immediately.
+    // Marks the spec of a service that a record owns as abandoned too. The record's controller
+    // would otherwise apply the spec again and undo the rollback immediately.
     boolean abandons = wayBack(service) != null || service.meta().owner() != null;
     return tx.put(
         leave(tx, service, earlier, abandons)
@@ -348,8 +354,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Rolls a service back to its last working release, after the current release has failed or was
-   * aborted. This rollback cannot itself be rolled back.
+   * Rolls a service back to its last working spec, after the update to the current spec has failed
+   * or was aborted. This rollback cannot itself be rolled back.
    */
   static Service rollbackFailed(Transaction tx, Service service, String why) {
     Service failed = RolloutLog.ended(service, tx.now(), Outcome.FAILED, why);
@@ -361,7 +367,7 @@ public final class ServiceWrites {
 
   /**
    * Returns a copy of the service with an earlier spec. If {@code abandons} is true, records the
-   * current release as abandoned, so that applying the same spec does not start that release again.
+   * current spec as abandoned, so that applying it again does not restart its roll-out.
    */
   private static Service leave(
       Transaction tx, Service service, ServiceSpec earlier, boolean abandons) {
@@ -399,8 +405,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns a copy of the service with a new spec that supersedes any held release or unfinished
-   * roll-out. The replaced spec becomes the rollback target only if its roll-out completed.
+   * Returns a copy of the service with a new spec that supersedes any unfinished roll-out,
+   * including one that is still waiting for jobs, canaries or approval. The replaced spec becomes
+   * the rollback target only if its roll-out completed.
    */
   private static Service revise(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = RolloutLog.superseded(withSpec(tx, service, spec), tx.now());
@@ -413,8 +420,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether the current release has been rolled out completely, so that it can serve as a
-   * rollback target.
+   * Checks whether the service's current spec has been rolled out completely, so that it can serve
+   * as a rollback target.
    */
   private static boolean hasWorked(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
@@ -511,7 +518,7 @@ public final class ServiceWrites {
 
   private static SpecRevision firstAfter(Service service, long version) {
     SpecRevision first = new SpecRevision(service.specVersion(), service.spec());
-    // The history is ordered from newest to oldest.
+    // Goes through the service's earlier specs from newest to oldest.
     for (SpecRevision revision : service.history()) {
       if (revision.version() > version) {
         first = revision;

@@ -247,7 +247,8 @@ public final class Takeovers {
 
   private void work(Transaction tx, Service service, Set<TaskId> waiting) {
     int spare = spare(tx, service);
-    Map<Long, Optional<Dependency>> unmet = new HashMap<>(); // Cached by spec version.
+    // Caches the first unsatisfied dependency for each spec version.
+    Map<Long, Optional<Dependency>> unmet = new HashMap<>();
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext() && !tx.isFull(); ) {
       Task next = tx.task(i.next());
       Takeover takeover = next == null ? null : next.takeover();

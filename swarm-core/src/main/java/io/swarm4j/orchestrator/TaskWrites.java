@@ -35,7 +35,8 @@ final class TaskWrites {
     }
     Task ended = task.withDesiredState(desired);
     if (task.state().isBefore(TaskState.ASSIGNED)) {
-      // The task was never sent to a node, so no agent would report its termination.
+      // Marks the task as shut down right away. It was never sent to a node, so no agent would
+      // report its termination.
       ended =
           ended.withStatus(
               new TaskStatus(TaskState.SHUTDOWN, tx.now(), "shutdown", err, cause, null));
@@ -47,8 +48,9 @@ final class TaskWrites {
   }
 
   /**
-   * Orders a waiting task to start. If its dependencies are not satisfied, or an earlier task may
-   * still run in its fenced slot, records that reason instead.
+   * Orders a waiting task to start. If its dependencies are not satisfied, or it must not overlap
+   * with an earlier task of its slot that may still be running, records that reason in its status
+   * instead.
    */
   static Task release(Transaction tx, Task task) {
     List<Task> holders = FenceGate.holdersBefore(tx, task);

@@ -107,7 +107,7 @@ public final class Updater implements Reconciler {
         if (rollout != null) {
           rollout.taskChanged(tx, task);
         }
-        // A job's task never replaces a task of an earlier run.
+        // Skips the tasks of jobs, because they never replace a task of an earlier run.
         boolean ofJob = task.iteration() > 0;
         if (!ofJob && task.status().isServing() && !wasServing(change)) {
           retireOld(tx, task);
@@ -116,7 +116,9 @@ public final class Updater implements Reconciler {
         room |= change.before() instanceof Service old && hasOtherRules(old, service);
         serviceChanged((Service) change.before(), service, change.after() == null);
       } else if (change.before() instanceof Volume) {
-        room = true; // A slot may no longer be bound to the node of this volume.
+        // Rechecks blocked roll-outs, because a slot may no longer be bound to the node of this
+        // volume.
+        room = true;
       } else if (change.after() instanceof Node after) {
         room = true;
         unjudged.addAll(blocked);

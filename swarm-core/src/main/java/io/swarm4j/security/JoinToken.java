@@ -95,7 +95,8 @@ public record JoinToken(Payload digest, Payload secret) {
   }
 
   private static Payload bytes(BigInteger value, int size) {
-    // The array may have a leading sign byte, or may be shorter than the required size.
+    // Copies the bytes right-aligned, because the array may have a leading sign byte or be shorter
+    // than the required size.
     byte[] all = value.toByteArray();
     byte[] exact = new byte[size];
     int length = Math.min(all.length, size);

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks that the engine stops restarting a slot only when the restart policy says so. Only crashes
- * under the current spec may count as restart attempts. Drains, lost nodes, updates and moves must
- * not count.
+ * Checks that the orchestrator stops restarting a slot only when the restart policy says so. Only
+ * crashes under the current spec may count as restart attempts. Drains, lost nodes, updates and
+ * moves must not count.
  */
 final class AttemptsAreCrashes implements Invariant {
   private final Map<Slot, Count> counts = new HashMap<>();
@@ -92,7 +92,7 @@ final class AttemptsAreCrashes implements Invariant {
     if (last == null
         || last.desiredState() == TaskState.REMOVE
         || last.specVersion() != service.specVersion()) {
-      return; // The slot was scaled away or is about to get a new task.
+      return; // Skips the check, because the slot was scaled away or is about to get a new task.
     }
     RestartPolicy policy = service.spec().task().effectiveRestart();
     boolean unwanted =

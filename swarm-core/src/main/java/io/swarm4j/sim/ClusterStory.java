@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 
 /**
  * Generates the steps of the {@code cluster} scenario, in which three instances of an application
- * form a cluster and run its declared workers. The instances are killed, paused, disconnected,
- * reconfigured and upgraded, and they lose their disks. Faults are frequent while the cluster
- * forms, and occasional afterwards.
+ * form a cluster and run the singletons, shards and jobs that it declares in code. The instances
+ * are killed, paused, disconnected, reconfigured and upgraded, and they lose their disks. Faults
+ * are frequent while the cluster forms, and occasional afterwards.
  */
 final class ClusterStory extends Story {
   private static final List<String> MEMBERS = List.of("m1", "m2", "m3");

@@ -26,9 +26,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * Generates the steps of the {@code convergence} scenario. Its services start slowly, crash
- * repeatedly or have fixed addresses, so they can easily be reported as converged too early.
- * Workers are shut down, halted and restarted. The network and the managers never fail, so that
- * every status report arrives.
+ * repeatedly or have fixed addresses, so they can easily be reported as converged too early. Worker
+ * nodes are shut down, halted and restarted. The network and the managers never fail, so that every
+ * status report arrives.
  */
 final class ConvergenceStory extends Story {
   static final String CLOSED = "the tasks of a node that was shut down are known to have ended";

@@ -50,8 +50,8 @@ final class DeclaredWorkerInvariants {
   private List<String> running = List.of();
 
   /**
-   * The resource that a fenced slot protects. It is identified by the service's name, so it stays
-   * the same when the service is removed and created again.
+   * The resource that a slot protects by never running two tasks at once. It is identified by the
+   * service's name, so it stays the same when the service is removed and created again.
    */
   private record Resource(String service, SlotKey slot) {}
 
@@ -136,8 +136,8 @@ final class DeclaredWorkerInvariants {
   }
 
   /**
-   * Returns the active holder of each resource, and reports a violation if a resource has two.
-   * Tasks on members that are paused or have just resumed are ignored.
+   * Returns the active task of each slot that must have only one, and reports a violation if such a
+   * slot has two. Tasks on machines that are paused or have just resumed are ignored.
    *
    * @param except a task to ignore, or null
    */
@@ -147,8 +147,8 @@ final class DeclaredWorkerInvariants {
     for (String machine : cluster.machines()) {
       if (cluster.machine(machine).paused
           || resumed.getOrDefault(machine, Instant.MIN).isAfter(noticed)) {
-        // This member cannot know yet that its lease has expired. Only its outdated token keeps it
-        // from writing.
+        // Skips a machine that is paused or has just resumed, because it cannot know yet that its
+        // lease has expired. Only its outdated fencing token keeps it from writing.
         continue;
       }
       for (TaskId task : cluster.runtime(machine).runningTasks()) {

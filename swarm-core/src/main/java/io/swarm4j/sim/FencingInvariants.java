@@ -27,8 +27,8 @@ final class FencingInvariants {
   private final Set<TaskId> unguarded = new HashSet<>();
 
   /**
-   * Identifies a fenced slot. It uses the service's name, so it stays the same when the service is
-   * removed and created again.
+   * Identifies a slot that must never run two tasks at once. It uses the service's name, so it
+   * stays the same when the service is removed and created again.
    */
   private record Slot(String scope, String service, SlotKey key, int iteration) {}
 

@@ -33,12 +33,15 @@ final class HeldReleasesAreWhole implements Invariant {
   /** The jobs that may currently run once more, because a service's update is waiting for them. */
   private final Set<ServiceId> due = new HashSet<>();
 
-  /** The number of the last completed run of each job that has the label {@link #RELEASES_ONLY}. */
+  /**
+   * The number of the last completed run of each job that only service updates start, as marked by
+   * the label {@link #RELEASES_ONLY}.
+   */
   private final Map<ServiceId, Integer> completed = new HashMap<>();
 
   /**
-   * For each service with a held release, the last run number that each preceding job had when the
-   * release began.
+   * For each service whose update is waiting for jobs, the last run number that each of those jobs
+   * had when the update began.
    */
   private final Map<ServiceId, Map<ServiceId, Integer>> earlierRuns = new HashMap<>();
 

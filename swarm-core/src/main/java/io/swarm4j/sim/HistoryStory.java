@@ -29,7 +29,7 @@ final class HistoryStory extends Story {
 
   /**
    * The interval at which all clients start their calls. Starting together makes several calls land
-   * in the same turn of the leader's control loop.
+   * in the same iteration of the leader's control loop.
    */
   private static final Duration BEAT = Duration.ofMillis(100);
 
@@ -49,8 +49,8 @@ final class HistoryStory extends Story {
   }
 
   /**
-   * Returns the given scenario with an epilogue. After the swarm has settled, clients record a
-   * short history that must be linearizable.
+   * Returns the given scenario with an added final phase. After the swarm has settled, clients make
+   * a short series of calls whose recorded history must be linearizable.
    */
   static Scenario after(Scenario story) {
     return new Scenario(

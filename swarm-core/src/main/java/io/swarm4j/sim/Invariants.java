@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Provides the engine's invariants, and methods that check them against a real or simulated swarm.
+ * Provides the orchestrator's invariants, and methods that check them against a real or simulated
+ * swarm.
  */
 public final class Invariants {
   private Invariants() {}
 
   /**
-   * Returns new instances of the core engine's invariants. Some of them remember earlier commits,
-   * so use each list for one swarm only.
+   * Returns new instances of the core orchestrator's invariants. Some of them remember earlier
+   * commits, so use each list for one swarm only.
    */
   public static List<Invariant> ofCore() {
     return List.of(

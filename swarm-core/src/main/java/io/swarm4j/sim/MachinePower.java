@@ -38,7 +38,7 @@ final class MachinePower {
   private final SimulatedCluster cluster;
   private final SimulatedConsensus consensus;
   private final SimulatedRoles roles;
-  // The numbers only need to be unique, so the seed is fixed.
+  // The source of request ids. The ids only need to be unique, so the seed is fixed.
   private final Chance requestNumbers = Chance.seeded(0);
 
   MachinePower(SimulatedCluster cluster, SimulatedConsensus consensus, SimulatedRoles roles) {

@@ -20,9 +20,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates the steps of the {@code releases} scenario, in which releases wait for their jobs,
- * canaries and promotion. Meanwhile users promote, abort, scale, drain and release again, and
- * leaders are lost at each stage.
+ * Generates the steps of the {@code releases} scenario, in which service updates wait for their
+ * jobs, canaries and promotion. Meanwhile users promote and abort updates, scale services, drain
+ * nodes and update again. Leaders are lost at each stage.
  */
 final class ReleasesStory extends Story {
   private static final List<String> MACHINES =
@@ -134,8 +134,8 @@ final class ReleasesStory extends Story {
   }
 
   /**
-   * Adds a step that releases a new image. In most cases it also adds leader faults, one of which
-   * strikes when the release reaches a random stage.
+   * Adds a step that updates a service to a new image. In most cases it also adds leader faults,
+   * one of which strikes when the update reaches a random stage (jobs, canaries or promotion).
    */
   private void release(String name, String image) {
     update(name, "release " + image, Scenarios.image(image));

@@ -28,13 +28,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The built-in scenarios that test the engine. Pass one to a {@link Simulation}, or run it with
- * {@code examples/run simulate}.
+ * The built-in scenarios that test the orchestrator. Pass one to a {@link Simulation}, or run it
+ * with {@code examples/run simulate}.
  *
  * <p>The class has no state, and its methods may be called from any thread. Most scenarios
  * concentrate on one area, such as volumes or releases, while {@link #anything()} mixes general
  * operations and faults. Scenarios that name machines assume the default swarm of three managers
- * and five workers.
+ * and five worker nodes.
  */
 public final class Scenarios {
   private static final List<String> MACHINES =
@@ -195,7 +195,7 @@ public final class Scenarios {
         });
   }
 
-  /** Returns a scenario in which workers are drained while the network is partitioned. */
+  /** Returns a scenario in which worker nodes are drained while the network is partitioned. */
   public static Scenario drainDuringPartition() {
     return new Scenario(
         "drain-partition",
@@ -332,8 +332,8 @@ public final class Scenarios {
   }
 
   /**
-   * Returns a scenario in which workers are promoted and managers are demoted while machines and
-   * the network fail.
+   * Returns a scenario in which worker nodes are promoted and managers are demoted while machines
+   * and the network fail.
    */
   public static Scenario roleChanges() {
     return new Scenario(

@@ -199,7 +199,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   private boolean isCrashing(Task task) {
     Reason reason = task.status().reason();
     boolean waits =
-        // The task failed before it was allowed to start, as happens with a missing image.
+        // A terminated task also counts as waiting if it failed before it was allowed to start, as
+        // happens with a missing image.
         endedByItself(task)
             ? task.desiredState() == TaskState.READY
             : reason instanceof Reason.CrashLoop || reason instanceof Reason.RestartDelay;

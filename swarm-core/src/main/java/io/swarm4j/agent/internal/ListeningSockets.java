@@ -55,7 +55,9 @@ public final class ListeningSockets {
 
   private static Optional<Boolean> include(
       InetSocketAddress address, List<Path> tables, boolean wildcards) {
-    boolean filled = false; // Some Linux emulations have socket tables that are always empty.
+    // Tracks whether any table has a row, because some Linux emulations have socket tables that are
+    // always empty.
+    boolean filled = false;
     for (Path table : tables) {
       try (BufferedReader rows = Files.newBufferedReader(table, StandardCharsets.US_ASCII)) {
         rows.readLine(); // Skip the header line.
@@ -115,7 +117,8 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // The table does not exist on other operating systems, or without IPv6.
+        // Skips this socket table of the kernel. It does not exist on other operating systems, or
+        // without IPv6.
       }
     }
     return ports;

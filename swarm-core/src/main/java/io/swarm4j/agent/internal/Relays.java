@@ -40,7 +40,8 @@ public interface Relays {
   /**
    * Declares that the runtime can erase the files of a task.
    *
-   * @param eraseAtEnd tells the runtime whether to erase them once the task's processes have ended
+   * @param eraseAtEnd tells the runtime whether to erase the task's files once its processes have
+   *     ended
    */
   void hasDisk(TaskId task, Consumer<Boolean> eraseAtEnd);
 

@@ -21,7 +21,10 @@ public final class TaskLease {
    * permission to run, is still valid.
    */
   public interface Holder {
-    /** Passes the lease to the container of a fenced task before the container starts. */
+    /**
+     * Passes the task's lease, its time-limited permission to run, to the container before the
+     * container starts.
+     */
     void runUnder(TaskLease lease);
   }
 

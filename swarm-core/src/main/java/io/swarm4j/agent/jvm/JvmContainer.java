@@ -70,8 +70,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   private static final Duration LISTEN_LIMIT = Duration.ofSeconds(1);
 
   /**
-   * The interval at which a fenced task checks whether the threads of the previous task in its slot
-   * have ended.
+   * The interval at which a task that must not overlap with its predecessor checks whether the
+   * predecessor's threads have ended.
    */
   private static final Duration FENCE_POLL = Duration.ofMillis(100);
 

@@ -39,7 +39,7 @@ final class ServedSocket extends Socket {
     try {
       shutdownInput(); // This wakes a blocked reader without sending anything to the peer.
     } catch (IOException closedBefore) {
-      // The socket is already closed, so there is no reader to wake.
+      // Ignores the error, because the socket is already closed and there is no reader to wake.
     }
     return () -> super.close();
   }

@@ -138,8 +138,8 @@ final class TaskThreads {
 
   /**
    * Finds an earlier task of the same slot whose threads are still working in this JVM, although
-   * its node was halted or closed. The managers cannot know about such a task, so a fenced task has
-   * to check for it locally.
+   * its node was halted or closed. The managers cannot know about such a task, so a task that must
+   * not overlap with its predecessor has to check for it locally.
    */
   static Optional<TaskId> predecessorOf(Task task) {
     ThreadGroup root = Thread.currentThread().getThreadGroup();

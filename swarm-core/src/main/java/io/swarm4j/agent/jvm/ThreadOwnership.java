@@ -65,7 +65,7 @@ final class ThreadOwnership {
 
   /**
    * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. Always
-   * returns false if the task is not fenced.
+   * returns false unless the task is fenced, that is, must never overlap with its replacement.
    */
   boolean worksForTheTask(Thread thread) {
     if (!fenced) {

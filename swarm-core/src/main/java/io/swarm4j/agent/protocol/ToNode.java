@@ -106,7 +106,8 @@ public sealed interface ToNode {
     }
 
     /**
-     * Creates an acknowledgement without lease information, for a swarm that has no failover time.
+     * Creates a heartbeat acknowledgement without lease information, for a swarm that has no
+     * failover time configured.
      */
     public HeartbeatHeard(long session, Duration next, long assignments) {
       this(session, next, assignments, null, null, null, null);

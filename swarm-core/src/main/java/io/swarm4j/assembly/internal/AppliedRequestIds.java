@@ -22,12 +22,18 @@ final class AppliedRequestIds {
   private final Map<Long, Consumer<Commit>> expected = new HashMap<>();
   private final Map<Long, Long> recent = new LinkedHashMap<>();
 
-  /** The log has delivered every commit after {@code contiguousAfter} up to {@code newest}. */
+  /**
+   * The revision after which this manager has received every commit from the log, up to {@code
+   * newest}.
+   */
   private long contiguousAfter;
 
   private long newest;
 
-  /** Passes the commit that carries a request of this manager to {@code listener}. */
+  /**
+   * Registers {@code listener} to receive the commit that contains the given request of this
+   * manager.
+   */
   void expect(long request, Consumer<Commit> listener) {
     expected.put(request, listener);
   }

@@ -55,7 +55,8 @@ public final class CompositeRuntime implements Runtime {
 
   /**
    * Returns the description of the first runtime that pulls images, or of the first runtime if none
-   * does. The labels, images, declared workers and problems of all runtimes are merged into it.
+   * does. The labels, images and problems of all runtimes are merged into it, as are the
+   * singletons, shards and jobs that they declare.
    */
   @Override
   public NodeDescription describe() {

@@ -44,9 +44,9 @@ final class ConflictTracker {
   private static final String DELETED_SCOPES = "/scopes";
 
   /**
-   * The number of tracked groups (stacks, and users of secrets or configs) above which all groups
-   * are dropped. Entries are not removed when their objects are deleted, so the map would otherwise
-   * grow without bound.
+   * The maximum number of groups of related objects whose changes are tracked. A group is a stack,
+   * or the users of a secret or config. Above this number all groups are dropped, because entries
+   * are not removed when their objects are deleted and the map would grow without bound.
    */
   private static final int MAX_GROUPS = 10_000;
 
@@ -65,7 +65,10 @@ final class ConflictTracker {
     this.kind = kind;
   }
 
-  /** Discards all tracked revisions, and treats every area as changed at the given revision. */
+  /**
+   * Discards all tracked revisions, and treats every part of the state as changed at the given
+   * revision.
+   */
   void reset(long revision) {
     last.clear();
     unknownUntil = revision;
@@ -93,8 +96,9 @@ final class ConflictTracker {
   }
 
   /**
-   * Checks that no tracked change has touched the areas that a request depends on since the
-   * request's base revision. Earlier writes in the current transaction count as changes.
+   * Checks that the parts of the state on which a request depends have had no tracked change since
+   * the revision on which the request ran. Earlier writes in the current transaction count as
+   * changes.
    */
   boolean noneSince(Write request, Transaction tx) {
     Set<String> read = new HashSet<>(Set.of(NODES_AND_SETTINGS));
@@ -114,10 +118,11 @@ final class ConflictTracker {
   }
 
   /**
-   * Checks that no tracked change has touched the objects related to {@code made} since the
-   * request's base revision. Related objects are those that one request may write together: the
-   * other objects of the same stack, or the services that a new version of a secret or config
-   * updates.
+   * Checks that no object related to {@code made} has had a tracked change since the revision on
+   * which the request ran.
+   *
+   * <p>Related objects are those that one request may write together. They are the other objects of
+   * the same stack, or the services that a new version of a secret or config updates.
    */
   boolean noneInGroupSince(StoreObject made, Write request, Transaction tx) {
     List<String> read = new ArrayList<>(stack(made));

@@ -236,8 +236,9 @@ final class ForwardedWrites implements Reconciler {
     }
     StoreObject made = puts.get(0);
     boolean known = tx.object(made.id()) != null;
-    // If the object does not exist, an earlier copy of this request may have created it, and a user
-    // may have deleted it since. It must not be created again.
+    // If the object does not exist, requires that nothing has been deleted since the request ran.
+    // An earlier copy of this request may have created the object, and a user may have deleted it
+    // since. It must not be created again.
     return (known || deleted.noneSince(request, tx))
         && specified.noneInGroupSince(made, request, tx)
         && readmission.test(tx, made);

@@ -142,7 +142,10 @@ public final class Forwarder implements AutoCloseable {
     private final Function<Transaction, T> request;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
-    /** Its writes so far. The log may still show one that a former leader has refused. */
+    /**
+     * The writes that this request has sent to a leader so far. The log may still deliver a write
+     * that a former leader has refused.
+     */
     private final List<Sent<T>> sent = new ArrayList<>(0);
 
     private int tries;
@@ -262,7 +265,9 @@ public final class Forwarder implements AutoCloseable {
       for (Sent<T> earlier : sent) {
         Write write = earlier.write();
         if (write.hasReceipt()) {
-          continue; // The request looks for its own receipt.
+          // Skips this write, because the request itself checks the stored record (receipt) of
+          // whether it was applied.
+          continue;
         }
         StoredRecord receipt = tx.record(RequestReceipts.of(Scope.DEFAULT, write.number()).id());
         if (receipt != null) {
@@ -462,8 +467,8 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Checks whether the outcome came from the request itself, as a result or as its own exception,
-     * and not from a loss of leadership.
+     * Checks whether the request ended with its own result or its own exception, as opposed to
+     * failing because this manager lost leadership.
      */
     @SuppressWarnings("ReferenceEquality") // The same exception instance is required.
     boolean isAnswer(@Nullable Throwable failure) {
@@ -537,8 +542,8 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Returns the result of a request with the revision of the leader's commit, in place of the
-   * provisional revision that this follower assigned.
+   * Returns the value that a request returned, with the revision of the leader's commit in place of
+   * the provisional revision that this follower assigned.
    */
   @SuppressWarnings("unchecked") // Both methods return the type of their receiver.
   private static <T> T committedAt(T value, Write write, long revision) {

@@ -16,15 +16,17 @@ public interface LeaderLink {
   CompletableFuture<Outcome> send(Write write, Duration limit);
 
   /**
-   * What a request did to a follower's copy of the state.
+   * The changes that a request made to a follower's copy of the state, which the follower asks the
+   * leader to commit.
    *
-   * @param base revision of the state that it was run on
-   * @param expected for each put and delete in that order, the version of the object that it
-   *     replaces; 0 for none
-   * @param number identifies it; the same when it is sent again
-   * @param premises all that a transaction has read; null for another request
-   * @param reads what the request has read from the follower's replica; empty from a manager of
-   *     0.4.0
+   * @param base the revision of the state on which the request ran
+   * @param expected for each put and then each delete, the version of the object that it replaces,
+   *     or 0 if there is none
+   * @param number the id of this write, which stays the same when the write is sent again
+   * @param premises everything that an application's transaction has read, or null for any other
+   *     request
+   * @param reads the queries that the request has made on the follower's replica; empty from a
+   *     manager of version 0.4.0
    */
   record Write(
       long base,

@@ -122,8 +122,9 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Compresses the history on a thread of its own, not when the loop needs it; before the manager
-   * is opened.
+   * Makes the manager compress the swarm's history of changes on a separate thread with the given
+   * name, instead of on the manager's loop when the loop needs it. Must be called before the
+   * manager is opened.
    */
   public ManagerAssembly packingHistoryOn(String thread) {
     HistoryPacker own = new HistoryPacker(() -> time.newLoop(thread));
@@ -187,7 +188,8 @@ public final class ManagerAssembly implements AutoCloseable {
   public void close() {
     CompletableFuture<@Nullable Void> done = manager.end().toCompletableFuture();
     if (time instanceof VirtualTime virtual) {
-      virtual.settle(); // Under virtual time, no other thread runs the loop.
+      // Runs the pending work here, because under virtual time no other thread runs the loop.
+      virtual.settle();
     }
     try {
       done.get(CLOSE_SECONDS, TimeUnit.SECONDS);

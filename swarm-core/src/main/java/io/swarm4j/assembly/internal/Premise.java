@@ -26,8 +26,8 @@ public record Premise(Key key, long version) {
     List<Premise> premises();
 
     /**
-     * Returns a copy of this result with the revision at which the leader committed it. A follower
-     * cannot know that revision in advance.
+     * Returns a copy of this request result with the revision at which the leader committed the
+     * request. A follower cannot know that revision in advance.
      */
     Stated committedAt(long revision);
   }
@@ -92,8 +92,8 @@ public record Premise(Key key, long version) {
   }
 
   /**
-   * Checks whether everything that the premises refer to still has the recorded version in {@code
-   * state}.
+   * Checks whether everything that a transaction has read (its premises) still has the recorded
+   * version in {@code state}.
    */
   public static boolean hold(Iterable<Premise> premises, State state) {
     for (Premise premise : premises) {

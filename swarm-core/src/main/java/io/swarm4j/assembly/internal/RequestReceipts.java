@@ -29,7 +29,10 @@ import java.util.function.Supplier;
  * is at most {@code r}; see {@link RetryGuard}. The proof compares revisions and needs no clock.
  */
 public final class RequestReceipts {
-  /** The kind of the receipts of users' request ids. */
+  /**
+   * The record kind of the receipts (stored records of applied requests) whose request id a user
+   * has chosen.
+   */
   public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
 
   /**
@@ -38,10 +41,16 @@ public final class RequestReceipts {
    */
   public static final String OF_WRITES = StoredRecord.RESERVED + "write";
 
-  /** How long a receipt of the kind {@link #OF_WRITES} is kept at least. */
+  /**
+   * The minimum time for which a receipt (the stored record that a request was applied) of the kind
+   * {@link #OF_WRITES} is kept.
+   */
   public static final Duration WRITE_RETENTION = Duration.ofMinutes(2);
 
-  /** The first feature level at which every leader maintains the horizon. */
+  /**
+   * The first feature level at which every leader records the highest revision whose receipt (the
+   * stored record of an applied request) has been deleted. That revision is called the horizon.
+   */
   static final int HORIZON_LEVEL = 5;
 
   /**
@@ -56,7 +65,10 @@ public final class RequestReceipts {
 
   private RequestReceipts() {}
 
-  /** Returns the receipt of a request that no user has named. */
+  /**
+   * Returns the receipt (the record that a request was applied) for a request whose id the swarm
+   * has generated, as opposed to an id that a user has chosen.
+   */
   public static StoredRecord of(String scope, long request) {
     return StoredRecord.of(scope, OF_WRITES, Long.toHexString(request), NO_CONTENT);
   }

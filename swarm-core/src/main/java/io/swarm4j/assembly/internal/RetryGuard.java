@@ -43,7 +43,10 @@ public final class RetryGuard {
     return firstWrite != null;
   }
 
-  /** Returns whether the request may have committed although {@code state} has no receipt of it. */
+  /**
+   * Returns whether the request may have committed although {@code state} has no receipt (stored
+   * record) of it, because the receipt may have been deleted since.
+   */
   public synchronized boolean mayHaveLostReceipt(State state) {
     if (firstWrite == null) {
       return false;
@@ -54,7 +57,8 @@ public final class RetryGuard {
   }
 
   /**
-   * Checks that a request without a receipt in {@code state} has not committed.
+   * Checks that the guarded request has not committed, given that {@code state} has no receipt
+   * (stored record) of it.
    *
    * @throws OutcomeUnknownException if the receipt may have been deleted
    */

@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /**
  * Describes the application that the members of a simulated cluster run. A simulation that supports
- * declared workers implements this interface, because the core module cannot depend on them.
+ * declared workers (singletons, shards and jobs that an application declares in code) implements
+ * this interface, because the core module cannot depend on them.
  */
 public interface SimulatedApplication {
   /** The image of the application's scheduled job, without a tag. */

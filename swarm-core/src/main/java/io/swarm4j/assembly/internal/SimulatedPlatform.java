@@ -14,8 +14,9 @@ import java.util.concurrent.CompletionStage;
 public interface SimulatedPlatform extends AutoCloseable {
 
   /**
-   * Starts and checks simulated platforms. A simulation that supports transactions implements this
-   * interface, because the core module cannot depend on them.
+   * Starts simulated applications that use records and transactions, and checks their invariants. A
+   * simulation that supports transactions implements this interface, because the core module cannot
+   * depend on transactions.
    */
   interface Factory {
     SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder, ReadBarrier reads);

@@ -19,15 +19,18 @@ import java.util.stream.Collectors;
 @SinceLevel(5)
 public record ValidatedRead(ReadKey key, long digest) {
   /**
-   * Returns the reads that the leader has to validate.
+   * Returns the reads of a request on a follower that the leader has to validate.
    *
-   * <p>If the replica may lag, these are all reads. If it has caught up since the call began, they
+   * <p>If the follower may lag, these are all reads. If it has caught up since the call began, they
    * are the reads of records and their dependents. {@link ForwardedWrites} validates specs in
-   * either case. That leaves out only the progress of tasks, nodes and roll-outs during the call,
-   * which a busy swarm changes faster than any follower could repeat its request.
+   * either case.
+   *
+   * <p>Only the progress of tasks, nodes and roll-outs during the call is then left unchecked. A
+   * busy swarm changes that faster than any follower could repeat its request.
    *
    * @param base the state on which the request ran
-   * @param changes what the request wrote; the leader compares the versions of these objects anyway
+   * @param changes the changes that the request made; the leader compares the versions of these
+   *     objects anyway
    */
   static List<ValidatedRead> of(ReadSet reads, View base, List<Change> changes, boolean mayLag) {
     Set<Id> written = changes.stream().map(Change::id).collect(Collectors.toSet());

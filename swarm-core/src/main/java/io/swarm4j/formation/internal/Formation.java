@@ -52,9 +52,9 @@ public final class Formation {
   private static final Duration MAX_REST = Duration.ofSeconds(3);
 
   /**
-   * The number of responses from each member that must show that the swarm cannot finish forming
-   * before it is discarded. A single round is not enough, because its responses are from different
-   * moments.
+   * The number of responses from each member that must show that a swarm cannot finish forming,
+   * before that swarm is discarded. A single round of polling is not enough, because its responses
+   * are from different moments.
    */
   private static final int CONFIRMATIONS = 8;
 
@@ -136,8 +136,8 @@ public final class Formation {
     CompletionStage<?> discard(String why);
 
     /**
-     * Calls {@link MemberReplacement#releaseSurplus} if the swarm has a surplus member. This is
-     * called only on the leader.
+     * Demotes a manager that is down if the swarm has one manager more than configured, by calling
+     * {@link MemberReplacement#releaseSurplus}. This is called only on the leader.
      */
     default void releaseSurplus() {}
 
@@ -298,9 +298,12 @@ public final class Formation {
   private void answered(
       String address, Peer peer, @Nullable Standing answer, @Nullable Throwable failed) {
     if (peers.get(address) != peer) {
-      return; // The response is stale, because the request was sent before the last step.
+      // Ignores a stale response, whose request was sent before this member's last step, such as
+      // founding or joining a swarm.
+      return;
     }
-    // Up to version 0.3.0, a restarting member responds before it knows the id of its swarm.
+    // Treats a response with state but without a swarm id as no response. Up to version 0.3.0, a
+    // restarting member responds before it knows the id of its swarm.
     boolean early = answer != null && answer.holdsState() && answer.swarm().isEmpty();
     if (answer != null && !answer.equals(peer.answer)) {
       pause = FIRST_PAUSE;
@@ -353,8 +356,9 @@ public final class Formation {
   }
 
   /**
-   * Reports each new conflict once. If the local manager has not started, also reports what it is
-   * waiting for, but only after polling has slowed to the maximum interval.
+   * Reports each new conflict between the members' configurations or data once. If the local
+   * manager has not started, also reports what it is waiting for, but only after polling has slowed
+   * to the maximum interval.
    */
   private void report(Survey survey) {
     List<String> conflicts = survey.conflicts();

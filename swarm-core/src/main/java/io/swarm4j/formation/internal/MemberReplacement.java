@@ -89,7 +89,8 @@ public final class MemberReplacement {
     }
     List<Node> vacant = tx.nodes().stream().filter(MemberReplacement::isVacant).toList();
     if (vacant.stream().anyMatch(node -> node.role() == NodeRole.MANAGER)) {
-      // The Raft group changes by one member at a time, and must never exceed its configured size.
+      // Makes the new member retry later, because a manager is still being demoted. The Raft group
+      // changes by one member at a time, and must never exceed its configured size.
       return null;
     }
     Optional<Node> predecessor =

@@ -238,7 +238,10 @@ record Survey(
     return answers.values().stream().map(Standing::instance).distinct().count();
   }
 
-  /** Returns the number of members that have the state of the local member's swarm. */
+  /**
+   * Returns the number of members whose disk holds the state of the same swarm as the local
+   * member's.
+   */
   private long holders() {
     return answers.values().stream()
         .filter(each -> each.holdsState() && each.swarm().equals(own.swarm()))

@@ -73,7 +73,10 @@ public final class ComposeProject {
     return LOCALHOST.matcher(text).replaceAll(Matcher.quoteReplacement(host));
   }
 
-  /** Returns the name that a service of the file has in a stack, where names have no dots. */
+  /**
+   * Returns the name that a service of a compose file has in a stack, where names cannot contain
+   * dots.
+   */
   public static String serviceName(String inFile) {
     return inFile.replace('.', '-');
   }

@@ -5,7 +5,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The node timeouts of a swarm that has no failover time, which follow those of Docker.
+ * The node timeouts that follow those of Docker. They apply unless the swarm is configured with a
+ * failover time, a limit on how long work may take to move off a lost node.
  *
  * @param heartbeat the heartbeat period. The actual interval between two heartbeats varies by a
  *     tenth
@@ -56,8 +57,8 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
   }
 
   /**
-   * Returns 30 seconds, which is longer than an agent backs off from a busy leader, regardless of
-   * the heartbeat period.
+   * Returns 30 seconds, regardless of the heartbeat period. This is longer than the time for which
+   * an agent backs off from a busy leader.
    */
   @Override
   public Duration minReconnectGrace() {
@@ -85,8 +86,9 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
   }
 
   /**
-   * Returns the time until a silent node is marked as down, plus the fence's duration, the stop
-   * grace period, and one heartbeat period for the forced kill.
+   * Returns how long the leader waits before it assumes that a task with a {@code Fence} policy has
+   * stopped on a silent node. This is the time until the node is marked as down, plus the policy's
+   * duration, the stop grace period, and one heartbeat period for the forced kill.
    */
   @Override
   public Duration fence(Duration after, Duration ownGrace) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record FailoverTiming(Duration failover) implements NodeTiming {
   /**
-   * The shortest failover time. With a shorter time, an ordinary JVM pause would make a lease
-   * expire.
+   * The shortest supported failover time, which is the time within which work moves off a lost
+   * node. With a shorter time, an ordinary JVM pause would make a task's lease expire.
    */
   private static final Duration MIN_DURATION = Duration.ofSeconds(2);
 
@@ -35,8 +35,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m)");
 
   /**
-   * Returns the timeouts for the swarm's failover time, or null if the swarm has none and uses
-   * Docker's timing.
+   * Returns the timeouts that are derived from the swarm's failover time, the configured time
+   * within which work moves off a lost node. Returns null if the swarm has none and uses Docker's
+   * timing.
    */
   public static @Nullable FailoverTiming of(ClusterSpec spec) {
     return ofNullable(spec.failover());
@@ -161,9 +162,11 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns a low limit, because a node must find the next leader before its lease expires. A node
-   * that is notified of elections tolerates more unanswered heartbeats. Without such a
-   * notification, it knows that the leader is only slow and that reconnecting would not help.
+   * Returns how many unanswered heartbeats a node tolerates before it reconnects. The limit is low,
+   * because a node must find the next leader before its lease expires.
+   *
+   * <p>A node that is notified of elections tolerates more. As long as it gets no notification, it
+   * knows that the leader is only slow and that reconnecting would not help.
    */
   @Override
   public int maxUnansweredHeartbeats(boolean toldOfElections) {

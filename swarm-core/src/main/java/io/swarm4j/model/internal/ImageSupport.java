@@ -50,8 +50,8 @@ public enum ImageSupport {
   }
 
   /**
-   * Returns the best rank for the image among the allowed nodes, including nodes that are currently
-   * down or drained.
+   * Returns the best way in which any allowed node can obtain the image, including nodes that are
+   * currently down or drained.
    */
   public static ImageSupport best(Iterable<Node> nodes, Predicate<Node> allowed, String image) {
     ImageSupport best = LACKS;
@@ -68,8 +68,8 @@ public enum ImageSupport {
   }
 
   /**
-   * Returns whether the node has at least this rank for the image. A node that does not report its
-   * images always qualifies, because it runs an earlier version.
+   * Returns whether the node can obtain the image at least as well as this constant describes. A
+   * node that does not report its images always qualifies, because it runs an earlier version.
    */
   public boolean isMetBy(Node node, String image) {
     Images offered = node.description().images();

@@ -8,7 +8,9 @@ import java.util.Optional;
 
 /** Finds the known name that is closest to a misspelled one, for "did you mean" suggestions. */
 public final class Nearest {
-  private static final int MIN_LENGTH = 3; // Shorter words are similar to almost every candidate.
+  // The minimum length of a word for which a correction is suggested. Shorter words are similar to
+  // almost every candidate.
+  private static final int MIN_LENGTH = 3;
   private static final int MAX_LENGTH = 40;
 
   private Nearest() {}

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * labels.
  */
 public final class ReleaseLabels {
-  /** The prefix of the labels that configure jobs, canaries and approval for a release. */
+  /** The prefix of the service labels that make an update wait for jobs, canaries or approval. */
   public static final String PREFIX = "swarm4j.update.";
 
   private static final String CANARIES = "a number up to " + UpdatePolicy.ALL_CANARIES + ", or all";
@@ -55,8 +55,8 @@ public final class ReleaseLabels {
   }
 
   /**
-   * Returns the policy with the settings from the release labels applied, or the unchanged policy
-   * if there are no such labels.
+   * Returns the update policy with the settings for jobs, canaries and approval from the given
+   * service labels, or the unchanged policy if there are no such labels.
    *
    * @throws InvalidSpecException if a label with the prefix is unknown or malformed
    */

@@ -3,8 +3,9 @@ package io.swarm4j.model.internal;
 import io.swarm4j.model.ServiceSpec;
 
 /**
- * Defines the labels of worker services, which nodes declare in code instead of creating them
- * through the API.
+ * Defines the labels of the services that run an application's singletons, shards and jobs
+ * (declared workers). Nodes declare these services in code instead of creating them through the
+ * API.
  */
 public final class WorkerLabels {
   /**
@@ -27,8 +28,8 @@ public final class WorkerLabels {
   public static final String DECLARATION = KIND + ".declaration";
 
   /**
-   * The label that holds the comma-separated fingerprints of the worker's most recent declarations,
-   * oldest first.
+   * The service label that holds the comma-separated fingerprints of the most recent declarations
+   * of a singleton, shard or job in the application's code, oldest first.
    */
   public static final String SEEN = KIND + ".seen";
 
