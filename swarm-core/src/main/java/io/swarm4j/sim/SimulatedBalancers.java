@@ -82,7 +82,9 @@ final class SimulatedBalancers {
   void committed(String leader, View view) {
     if (!leader.equals(source)) {
       if (view.revision() < newest.revision()) {
-        return; // This manager does not know yet that it was replaced.
+        // Ignores the outdated state, which comes from a former leader that does not know yet that
+        // it was replaced.
+        return;
       }
       source = leader;
       review();
@@ -126,7 +128,8 @@ final class SimulatedBalancers {
           if (inTouch && !balancer.inTouch) {
             balancer.expiry.cancel();
             balancer.expired = false;
-            // The balancer serves again once it has received the current state.
+            // Resets the reconnected balancer's state, so that it serves again only after it has
+            // received the current state.
             balancer.seen = View.EMPTY;
           } else if (!inTouch && balancer.inTouch) {
             balancer.expiry = loop.schedule(LEASE, () -> expire(balancer));

@@ -607,8 +607,8 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the managers as members of an application cluster that forms from a configured list.
-   * The first call powers off all managers.
+   * Returns the model in which the managers are copies of one application, and form a swarm from a
+   * configured list of addresses. The first call powers off all managers.
    */
   SimulatedMembers members() {
     if (members == null) {

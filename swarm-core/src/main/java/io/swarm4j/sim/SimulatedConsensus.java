@@ -253,7 +253,9 @@ final class SimulatedConsensus {
       if (proposal.entry.term() < term && chance.withProbability(STALE_ENTRIES)) {
         appendLater(proposal.entry);
       }
-      return; // The proposer was deposed, and learns that later.
+      // Ignores the proposal, because the proposer is no longer the leader. The proposer is
+      // notified of that later.
+      return;
     }
     inFlight.add(proposal);
     plan(proposal);
@@ -286,11 +288,14 @@ final class SimulatedConsensus {
     acks.sort((a, b) -> Long.compare(a[1], b[1]));
     proposal.durableAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[0]);
     if (acks.size() > needed && proposer.isStalledFor(diskTimeout())) {
-      // The followers form a majority without the stalled leader.
+      // Does not wait for the leader's stalled disk, because the followers form a majority without
+      // it.
       proposal.durableAt = acks.get(needed)[0];
     }
     proposal.committedAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[1]);
-    for (Proposal before : inFlight) { // Entries commit in order.
+    // Delays this proposal until all earlier proposals are committed, because entries commit in
+    // order.
+    for (Proposal before : inFlight) {
       if (before == proposal) {
         break;
       }
@@ -341,7 +346,10 @@ final class SimulatedConsensus {
     loop.schedule(chance.between(Duration.ZERO, MAX_DELAY_OF_STALE), () -> append(entry));
   }
 
-  /** Schedules the delivery of the committed items that a voter's replica lacks. */
+  /**
+   * Schedules the delivery of the committed log entries that the voter's manager has not applied
+   * yet.
+   */
   private void pump(Voter voter) {
     SimulatedLog log = voter.log;
     if (log == null || !log.isOpen() || voter.applied >= items.end() || leader == null) {
@@ -375,8 +383,8 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Reacts to a change in the network, the disks or the running processes. A healthy leader resumes
-   * replication, and otherwise an election is scheduled.
+   * Reacts to a change in the simulated network, the disks or the running processes. A healthy
+   * leader resumes replication. If there is no healthy leader, an election is scheduled.
    */
   void review() {
     if (term == 0) {

@@ -107,7 +107,8 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
   }
 
   /**
-   * Returns whether the task has a lease that has not expired, as the task's own code would see it.
+   * Returns whether the task still has an unexpired lease, which is its node's time-limited
+   * permission to run the task. The result is what the task's own code would see.
    */
   boolean holdsLease() {
     return lease != null && lease.isHeld();

@@ -86,7 +86,8 @@ record SimulatedManagers(
       if (open != null && peerMachine.manager == manager) {
         open.hear(message);
       } else if (peerMachine.isUp()) {
-        // The manager has stopped or restarted, so its machine resets the connection.
+        // Resets the connection, as the manager's machine would do after the manager has stopped or
+        // restarted.
         down.send(this::reset);
       }
     }

@@ -39,7 +39,7 @@ final class SimulatedMember implements Formation.Member {
   private long instance;
   private boolean manages;
 
-  /** The application version with which the member starts. */
+  /** The version of the application that this cluster member runs when it starts. */
   int release = 1;
 
   /** The cluster id in the member's configuration, or an empty string if none is configured. */

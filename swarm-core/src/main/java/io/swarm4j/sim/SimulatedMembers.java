@@ -95,10 +95,13 @@ final class SimulatedMembers {
   void start(String name) {
     resume(name);
     if (named(name).machine.closing) {
-      named(name).kill(false); // The graceful shutdown has not finished yet, so cut it short.
+      // Kills the member, because its graceful shutdown has not finished yet.
+      named(name).kill(false);
     }
     if (!named(name).isUp()) {
-      workers.disturbed(); // The outage may have been too short for the periodic check to notice.
+      // Tells the checks of the application's singletons and jobs about the outage, which may have
+      // been too short for their periodic poll to notice.
+      workers.disturbed();
     }
     named(name).start();
   }
@@ -206,8 +209,9 @@ final class SimulatedMembers {
   }
 
   /**
-   * Kills a member and gives it back the disk that it lost most recently. Does nothing unless the
-   * node on that disk has since been removed from the swarm and the swarm keeps its quorum.
+   * Kills a cluster member and gives it back the disk that it lost most recently. This happens only
+   * if the node that is stored on that disk has since been removed from the swarm, and if the swarm
+   * keeps its quorum without the member.
    */
   void restoreOldDisk(String name) {
     Disk old = lostDisks.get(name);
@@ -263,7 +267,7 @@ final class SimulatedMembers {
     return found;
   }
 
-  // The following methods model the swarms that the members found and join.
+  // The following methods model the swarms that the cluster members create and join.
 
   FormingSwarm newSwarm(SimulatedMember founder) {
     FormingSwarm swarm = new FormingSwarm("s" + ++founded, cluster.network());
@@ -276,8 +280,9 @@ final class SimulatedMembers {
   }
 
   /**
-   * Handles a member that declares its swarm formed and ready for the application. The first such
-   * swarm continues on the real engine, and any other is an invariant violation.
+   * Handles a cluster member's report that its swarm has formed and is ready for the application.
+   * For the first such swarm, this method starts the real manager code in place of the simplified
+   * model of cluster formation. A report for any other swarm is an invariant violation.
    */
   void formed(SimulatedMember member) {
     FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());

@@ -15,9 +15,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Supplies a simulated swarm with the parts of the engine that live outside the core module, such
- * as the scheduler and the allocator. Tests can also override its methods to observe the engine or
- * to inject defects.
+ * Supplies a simulated swarm with the orchestrator components that live outside the core module,
+ * such as the scheduler and the allocator. Tests can also override its methods to observe these
+ * components or to inject defects.
  */
 public interface SimulatedParts {
 

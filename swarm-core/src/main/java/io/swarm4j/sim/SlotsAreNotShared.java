@@ -30,12 +30,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a slot has at most one live task, or one per spec version with start-first updates.
- * The slot may also hold a successor that is waiting to take over. The successor may run next to
- * the old task only if the update order is start-first.
+ * Checks that a service's slot (replica position) has at most one live task, or one per spec
+ * version with start-first updates. The slot may also hold a replacement task that is waiting to
+ * take over. The replacement may run next to the old task only if the update order is start-first.
  *
- * <p>A task may be allowed to start only when the earlier tasks in its slot have terminated or are
- * unreachable, or when their grace period plus one minute has passed.
+ * <p>A task may be allowed to start only after the earlier tasks in its slot have terminated or
+ * become unreachable, or after their stop grace period plus one minute has passed.
  */
 final class SlotsAreNotShared implements Invariant {
   private static final Duration TIME_TO_END = Duration.ofMinutes(1);

@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
-   * The slot number from which slots are not checked. Slots of a job from this number on get no
-   * claim of their own on a volume.
+   * The slot number from which this invariant is not checked, because the swarm does not track the
+   * volumes of a job's slots from this number on.
    */
   private static final int MAX_SLOTS = 1_000;
 
   /**
-   * For each volume of a slot, the node on which the slot last ran as a single task, and all nodes
-   * to which the slot has been assigned since.
+   * The nodes that may have the data of each volume of a slot. These are the node on which the slot
+   * last had its only running task, and all nodes to which a task of the slot has been assigned
+   * since.
    */
   private final Map<Data, Set<NodeId>> places = new HashMap<>();
 

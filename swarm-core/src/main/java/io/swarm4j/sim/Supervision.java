@@ -54,8 +54,9 @@ final class Supervision {
   }
 
   /**
-   * Resets the invariants after a backup was restored. A restore discards changes on purpose, so
-   * only the fencing invariants keep their history.
+   * Resets the state of the invariant checks after a backup was restored, because a restore
+   * discards changes on purpose. Only the checks that fenced tasks never overlap keep what they
+   * have observed so far.
    */
   void restored(View state) {
     newest = state.revision();

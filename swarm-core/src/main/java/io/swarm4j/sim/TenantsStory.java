@@ -25,10 +25,10 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Generates the steps of the {@code tenants} scenario. Tenants deploy, scale, release and run jobs
- * regardless of their quotas, while the operator changes the quotas. The requests bypass admission,
- * so only the scheduler's quota gate enforces the limits. At the end the quotas are lifted, and all
- * waiting tasks must run.
+ * Generates the steps of the {@code tenants} simulation scenario. Tenants deploy, scale and update
+ * services and run jobs regardless of their quotas, while the operator changes the quotas. The
+ * requests bypass the admission checks, so only the scheduler enforces the quotas. At the end the
+ * quotas are lifted, and all waiting tasks must run.
  */
 final class TenantsStory extends Story {
   private static final List<String> MACHINES =

@@ -33,8 +33,8 @@ final class TransactionsStory extends Story {
   private int requests;
 
   /**
-   * The state of the current run. It is replaced when the plan is replayed on a new swarm during
-   * minimization.
+   * The state of the current simulation run. It is replaced whenever a failed scenario is replayed
+   * on a new swarm in order to minimize its steps.
    */
   private @Nullable Run run;
 
@@ -127,8 +127,9 @@ final class TransactionsStory extends Story {
     }
 
     /**
-     * Starts an application for each newly started manager, closes those whose manager has stopped,
-     * and checks the records. Repeats every second.
+     * Starts the scenario's test application on each newly started manager, and closes the
+     * applications whose manager has stopped. Then checks the records that the applications have
+     * stored. This method repeats every second.
      */
     void poll() {
       if (finished || factory == null) {

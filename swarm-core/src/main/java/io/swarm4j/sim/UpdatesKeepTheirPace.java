@@ -88,8 +88,8 @@ final class UpdatesKeepTheirPace implements Invariant {
   }
 
   /**
-   * Returns the new task of the slot whose replacement begins with this change, or null if the
-   * change begins no replacement.
+   * Returns the new task if this change begins the replacement of an outdated task in a slot, or
+   * null otherwise.
    */
   private static @Nullable Task begins(Commit commit, Service service, Change change, Task task) {
     if (service.spec().mode().isJob() || service.isRemoved()) {
@@ -100,7 +100,8 @@ final class UpdatesKeepTheirPace implements Invariant {
     if (task.takeover() != null && task.takeover().isMove()) {
       return null;
     }
-    // A new task counts only if it is an additional task, not if it replaces one that has failed.
+    // A newly created task begins an update step only if it is an additional task in its slot, not
+    // if it replaces a task that has failed.
     if (before == null) {
       boolean joins = living(state, task) > living(commit.before(), task);
       return joins && hasOld(state, service, task) ? task : null;

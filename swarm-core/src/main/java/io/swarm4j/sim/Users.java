@@ -152,7 +152,10 @@ public final class Users {
     decide(cluster, "promote", name, ServiceWrites::promote);
   }
 
-  /** Aborts the held release of a service. */
+  /**
+   * Aborts a service's held release, which is an update that is waiting for jobs, canary tasks or
+   * approval.
+   */
   static void abort(SimulatedCluster cluster, String name) {
     decide(cluster, "abort", name, ServiceWrites::abort);
   }

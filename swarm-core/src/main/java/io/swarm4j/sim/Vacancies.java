@@ -89,8 +89,8 @@ record Vacancies(State state, Service service) {
   }
 
   /**
-   * Returns whether a task on the node is waiting to inherit another task's capacity. That capacity
-   * may appear free although it is already promised.
+   * Returns whether a task on the node is waiting for another task to stop and free its resources.
+   * Those resources may appear free although they are already promised to the waiting task.
    */
   private boolean changesHands(NodeId node) {
     return state.tasksOn(node).stream()

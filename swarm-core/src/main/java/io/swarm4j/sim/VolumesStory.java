@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Generates the steps of the {@code volumes} scenario. Services with data in volumes, some of them
- * shared, are scaled to zero, removed, recreated and given other data policies. Meanwhile nodes are
- * drained or lost, and volumes are released.
+ * Generates the steps of the {@code volumes} simulation scenario. Services with data in volumes,
+ * some of them shared, are scaled to zero, removed, recreated and given other data policies.
+ * Meanwhile nodes are drained or lost, and volumes are released, which makes the swarm forget where
+ * their data is.
  */
 final class VolumesStory extends Story {
   private static final List<String> NODES = List.of("w1", "w2", "w3", "w4", "w5");
@@ -47,9 +48,9 @@ final class VolumesStory extends Story {
   }
 
   /**
-   * Checks that no task still waits for a node although its service no longer requires its volume.
-   * This must run before the simulation activates all nodes, which would unblock such tasks and
-   * hide the defect.
+   * Checks that no task is still waiting for the node that has its volume after its service has
+   * stopped requiring that volume. This must run before the simulation activates all nodes, which
+   * would unblock such tasks and hide the defect.
    */
   private static void requireFreed(SimulatedCluster cluster) {
     View view = cluster.view();

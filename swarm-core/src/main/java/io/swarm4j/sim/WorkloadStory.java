@@ -114,7 +114,9 @@ final class WorkloadStory extends Story {
   }
 
   private JobPolicy policy(ServiceMode mode) {
-    int overlaps = mode.isGlobal() ? 2 : 3; // Runs of a global job cannot overlap.
+    // Excludes the policy that allows overlapping runs for a global job, because its runs cannot
+    // overlap.
+    int overlaps = mode.isGlobal() ? 2 : 3;
     JobPolicyBuilder policy = JobPolicyBuilder.builder().keepRuns(1 + chance.nextInt(3));
     switch (chance.nextInt(3)) {
       case 0 ->

@@ -35,8 +35,8 @@ public final class ChangeFeed implements AutoCloseable {
   private static final long KEPT_BYTES = HeapShare.of(12, 4L << 20, 64L << 20);
 
   /**
-   * Age after which a commit is retained only if the total retained size is within {@link
-   * #OLD_BYTES}.
+   * How long commits are normally retained. Older commits are kept only while all retained commits
+   * together take no more than {@link #OLD_BYTES}.
    */
   private static final Duration KEPT_TIME = Duration.ofMinutes(5);
 
@@ -185,7 +185,8 @@ public final class ChangeFeed implements AutoCloseable {
       newest = last;
     }
     if (commit.revision() > newest + 1) {
-      restart(commit.revision() - 1); // The replica skipped revisions by loading a snapshot.
+      // Restarts the feed, because this manager has skipped revisions by loading a snapshot.
+      restart(commit.revision() - 1);
     }
     if (commit.revision() > newest) {
       publish(commit);
@@ -348,7 +349,8 @@ public final class ChangeFeed implements AutoCloseable {
       try {
         action.run();
       } catch (AssertionError failedTest) {
-        // On virtual time the error has to reach the test. The watch continues in a new task.
+        // Rethrows the assertion error, so that it fails a test that runs on virtual time. The
+        // watch is rescheduled first, so that it continues.
         synchronized (lock) {
           scheduled = false;
         }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Confinement {
-  /** The rule that hides nothing. */
+  /** The visibility rule that hides nothing, so that the objects of all scopes are visible. */
   static final Confinement NONE = new Confinement(null, false);
 
   private static final Confinement DEFAULT = new Confinement(Scope.DEFAULT, false);
@@ -94,7 +94,7 @@ public final class Confinement {
       return whole.in(Scope.DEFAULT);
     }
     Scope scope = whole.scope(id);
-    // No real scope name starts with a dot.
+    // Gives a deleted scope a name that matches no objects. No real scope name starts with a dot.
     return whole.in(scope == null ? "." + id : scope.name());
   }
 

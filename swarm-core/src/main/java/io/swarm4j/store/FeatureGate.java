@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class FeatureGate {
   /**
-   * Holds the codec so that it is created lazily. Only a swarm below the latest feature level needs
-   * it.
+   * Holds the codec so that it is created lazily. The codec is needed only while a swarm still
+   * stores its data in the format of an older version.
    */
   private static final class Older {
     private static final RecordCodec CODEC = RecordCodec.create();

@@ -24,7 +24,7 @@ public final class FollowedState implements AutoCloseable {
   private volatile View view = View.EMPTY;
   private @Nullable Following source;
 
-  /** The manager revision that the local copy is up to date with. */
+  /** The revision of the manager's state with which the local copy is up to date. */
   private long known;
 
   /** Returns the latest state. */
@@ -89,7 +89,7 @@ public final class FollowedState implements AutoCloseable {
     }
     View before = view;
     LogEntry entry = new LogEntry(0, before.revision() + 1, Instant.EPOCH, puts, deletes);
-    // Only managers keep the change history.
+    // Drops the change history from the new state, because only managers keep it.
     View after = StoredHistory.forgotten(before.after(entry));
     Map<Id, Change> changes = new LinkedHashMap<>();
     puts.forEach(put -> changes.put(put.id(), new Change(before.object(put.id()), put)));
@@ -137,8 +137,9 @@ public final class FollowedState implements AutoCloseable {
     private @Nullable AutoCloseable watch;
 
     /**
-     * Whether the current view came from this store. The revision alone does not show this, because
-     * a view that was received as a worker can have the same revision.
+     * Whether the current view came from the followed local store. Comparing revisions does not
+     * show this, because a view that the node received from a manager while it was a worker node
+     * can have the same revision.
      */
     private boolean own;
 

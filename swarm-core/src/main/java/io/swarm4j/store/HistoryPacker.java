@@ -28,7 +28,8 @@ public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
   private boolean closed;
 
   /**
-   * Creates a packer, to be registered with {@link Store#onCommit}.
+   * Creates a packer, which encodes the change history compactly in the background. Register it
+   * with {@link Store#onCommit}.
    *
    * @param loops creates the background loop when it is first needed; most swarms never need it
    */

@@ -21,9 +21,10 @@ public final class MemoryLog implements Log {
   private static final int FULL_ENTRY = 4096;
 
   /**
-   * Scales the transaction size limit, which allows one change for this many tasks in the state. A
-   * transaction copies a trie path for each object that it changes, and in a large table only a
-   * large transaction shares much of that copying.
+   * The number of tasks in the state for each change that a transaction may contain, so that the
+   * size limit of transactions grows with the state. A transaction copies a trie path for each
+   * object that it changes. In a large table, only a large transaction can share much of that
+   * copying between its changes.
    */
   private static final int TASKS_PER_CHANGE = 32;
 

@@ -114,7 +114,8 @@ final class ObjectTables {
   ObjectTables after(Change change) {
     StoredKind kind = StoredKind.of(change.id());
     StoreObject after = change.after();
-    // An object of any kind can be owned by a record.
+    // Updates the record table for every kind of change, because any object can have a record as
+    // its owner.
     RecordTable newRecords = records.after(change);
     if (kind == StoredKind.TASK && newRecords == records) {
       return this;
@@ -123,7 +124,8 @@ final class ObjectTables {
     Cluster newCluster = cluster;
     VolumeTable newVolumes = volumes;
     switch (kind) {
-      case TASK, SCOPE, RECORD -> {} // These kinds have separate tables with extra indexes.
+      // Changes nothing here, because these kinds have separate tables with extra indexes.
+      case TASK, SCOPE, RECORD -> {}
       case CLUSTER -> newCluster = (Cluster) Objects.requireNonNull(after);
       case VOLUME ->
           newVolumes =
@@ -230,8 +232,8 @@ final class ObjectTables {
     }
 
     /**
-     * Declared together with {@code hashCode}, because the generated hash code would use the enum's
-     * identity hash, which differs between runs.
+     * Compares the components as the generated method would. It is declared only to accompany
+     * {@code hashCode}, which avoids the enum's identity hash because that differs between runs.
      */
     @Override
     public boolean equals(@Nullable Object other) {

@@ -6,7 +6,10 @@ import io.swarm4j.store.internal.StoredKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lets {@link ReadSet} attach itself to views and transactions. */
+/**
+ * Implements the bridge through which {@link ReadSet} makes views and transactions record their
+ * queries.
+ */
 final class ReadSetAccess implements ReadSet.Access {
   @Override
   public View recording(View view, ReadSet reads) {

@@ -65,8 +65,8 @@ record RecordTable(
   }
 
   /**
-   * Returns the table that results from a change. The change may concern any kind of object,
-   * because any object can have an owner.
+   * Returns the table of stored records that results from a change. The change may concern any kind
+   * of object, because any object can have a record as its owner.
    */
   RecordTable after(Change change) {
     RecordTable table =

@@ -18,8 +18,8 @@ public interface ReplicatedLogs {
   boolean isIn(Path directory);
 
   /**
-   * Creates logs for the given managers that start with the given state. They replace any
-   * replicated logs in the swarm's directory, which are kept under another name.
+   * Creates a replicated log for each of the given managers, with {@code state} as the initial
+   * content. Any existing replicated logs in the swarm's directory are renamed and no longer used.
    */
   void begin(Path directory, List<String> managers, View state, Time time);
 

@@ -45,7 +45,10 @@ abstract class StateReader implements State {
     ReadSet.grant(new ReadSetAccess());
   }
 
-  /** Returns the set to which every getter adds its query, or null if reads are not recorded. */
+  /**
+   * Returns the read set in which every getter records its query for conflict detection, or null if
+   * reads are not recorded.
+   */
   abstract @Nullable ReadSet reads();
 
   final void note(Query query, String kind, String name, @Nullable Id id) {

@@ -177,7 +177,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   private void requireRoom(int bytes) {
     if (bytes == 0) {
-      return; // Most objects have no payload.
+      // Skips the check for the common case of an object without secret, config or record content.
+      return;
     }
     Check.of("request")
         .that(
@@ -502,8 +503,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   /**
-   * Returns the ids of all records that objects name as their owner. Some of these records may have
-   * been deleted.
+   * Returns the ids of all stored records that other objects refer to as their owner. Some of these
+   * records may have been deleted.
    */
   public Iterable<RecordId> owners() {
     return objects.records().owned().keys();

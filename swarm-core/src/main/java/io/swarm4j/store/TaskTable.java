@@ -201,8 +201,8 @@ final class TaskTable implements TaskIndex {
             onNode.put(node, editor.freeze());
           }
         });
-    // Closing the editors limits the cost of the next savepoint to the services and nodes that are
-    // touched after this one.
+    // Closes the editors, so that the next savepoint has to freeze only the services and nodes that
+    // are written after this savepoint.
     openSlots.clear();
     openNodes.clear();
     lastService = null;

@@ -296,7 +296,9 @@ final class LogReading implements LogSubscription {
       boolean told = feed.cuts() > 1;
       retryLater(feed);
       if (told || cause == LogGap.Cause.NOTHING_THERE) {
-        return; // The gap was already reported, or the node has not received the task yet.
+        // Reports no gap in the task's log. Either the gap was already reported, or the node has
+        // not received the task yet.
+        return;
       }
     }
     gap(feed, cause, failed.text());

@@ -111,7 +111,8 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
 
   private void write() {
     if (opened == null) {
-      // Credit cannot be returned before the stream is open. begin() triggers this method again.
+      // Does nothing until the stream is open, because flow-control credit cannot be returned
+      // before then. begin() triggers this method again.
       return;
     }
     for (FromTask part = arrived.poll(); part != null; part = arrived.poll()) {

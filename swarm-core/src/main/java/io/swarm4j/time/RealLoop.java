@@ -72,7 +72,7 @@ final class RealLoop implements Loop {
   }
 
   private static long saturatedNanos(Duration delay) {
-    // This cap keeps deadlines comparable after they are added to nanoTime().
+    // Caps the delay, so that deadlines stay comparable after the delay is added to nanoTime().
     long longest = Long.MAX_VALUE / 4;
     return delay.compareTo(Duration.ofNanos(longest)) >= 0 ? longest : delay.toNanos();
   }

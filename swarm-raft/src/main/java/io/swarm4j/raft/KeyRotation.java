@@ -55,7 +55,9 @@ final class KeyRotation {
     KeyRing next = keyIn(entry, seal);
     KeyRing present = vault.ring();
     if (next.newest() != present.newest() + 1) {
-      return false; // The key is already active, or a concurrent rotation came first.
+      // Ignores the key, because it is already active or a concurrent key rotation was applied
+      // first.
+      return false;
     }
     vault.store(present.and(next));
     seal.use(vault.ring());

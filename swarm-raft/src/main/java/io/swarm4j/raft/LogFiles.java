@@ -86,8 +86,8 @@ record LogFiles(
     Path empty = null;
     for (Path file : known(entries, IN_ENTRIES)) {
       if (FileTrees.name(file).startsWith("log_inprogress") && Files.size(file) == 0) {
-        // A crash can leave an empty open segment. It is skipped because Ratis would delete it on
-        // reading.
+        // Skips the empty open segment that a crash can leave behind, because Ratis would delete it
+        // on reading.
         empty = file;
       } else if (FileTrees.name(file).startsWith("log_")) {
         segments.add(LogSegmentPath.matchLogSegment(file));

@@ -237,7 +237,7 @@ final class RaftNode implements AutoCloseable {
    * was the leader, another manager takes over.
    */
   private void fail(UnavailableException failure) {
-    // Once the failure is set, this member rejects all reads.
+    // Records the failure, which makes this Raft member reject all further reads.
     if (!closing && lost.compareAndSet(null, failure)) {
       LOG.error("{}", failure.getMessage(), failure.getCause());
       stateMachine.failed(failure);

@@ -58,8 +58,8 @@ final class RaftSnapshots implements AutoCloseable {
   private static final Duration REST = Duration.ofSeconds(10);
 
   /**
-   * Divisor of the regular size threshold that gives the bytes of new entries needed for an early
-   * snapshot.
+   * An early snapshot requires new log entries of at least the regular snapshot threshold divided
+   * by this number, in bytes.
    */
   private static final int SOONER = 512;
 
@@ -111,9 +111,9 @@ final class RaftSnapshots implements AutoCloseable {
   private boolean closed;
 
   /**
-   * The time from which the next applied entry triggers another log compaction, or null if none is
-   * pending. The retry is needed because Ratis deletes no entries while a snapshot covers the whole
-   * log.
+   * The time after which the next applied entry triggers another attempt to compact the log, or
+   * null if no attempt is pending. The retry is needed because Ratis deletes no entries while a
+   * snapshot covers the whole log.
    */
   private @Nullable Instant compactFrom;
 
@@ -186,7 +186,8 @@ final class RaftSnapshots implements AutoCloseable {
     synchronized (this) {
       marks.clear();
       bytesSince = 0;
-      compactFrom = clock.get().plus(REST); // The delay gives the server time to start.
+      // Delays the first log compaction, to give the server time to start.
+      compactFrom = clock.get().plus(REST);
       schedule(newest.getFile().getFileSize());
     }
     return new Loaded(newest.getTermIndex(), format.read(newest.getFile().getPath()));

@@ -121,7 +121,8 @@ final class RatisSettings {
         properties, SizeInBytes.valueOf(SNAPSHOT_PIECE));
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + 64));
-    // Disk space is reclaimed in whole segments.
+    // Limits a log segment to half of the snapshot threshold, because disk space is reclaimed only
+    // in whole segments.
     long segment = Math.min(LARGEST_SEGMENT, snapshotAfter / 2);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
     RaftServerConfigKeys.Log.setPreallocatedSize(

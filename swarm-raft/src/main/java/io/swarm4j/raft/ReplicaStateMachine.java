@@ -304,8 +304,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Deletes old data keys that are no longer needed. Called after the entries before {@code
-   * firstIndex} have been removed from the log.
+   * Deletes old encryption keys that no log entry needs any more. Called after the entries before
+   * {@code firstIndex} have been removed from the log.
    */
   void compacted(long firstIndex) {
     synchronized (calls) {
@@ -362,8 +362,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
-    // A configuration without a term is not a log entry. It arrived with a snapshot that is not
-    // installed yet.
+    // Ignores a Raft configuration without a term. It is not a log entry, but arrived with a
+    // snapshot that is not installed yet.
     if (!halted && term > 0 && index > getLastAppliedTermIndex().getIndex()) {
       member.committed();
       updateLastAppliedTermIndex(term, index);
@@ -404,7 +404,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean wholeServer) {
-    if (!wholeServer) { // A disk failure is reported through notifyLogFailed instead.
+    // Logs only the removal of this member from its Raft group. A disk failure is reported through
+    // notifyLogFailed instead.
+    if (!wholeServer) {
       LOG.info("{} is no longer one of the managers that keep the log", getId());
     }
   }

@@ -22,8 +22,8 @@ final class AffinityGroup {
   }
 
   /**
-   * Adds another service. The requirements of {@code newest} determine how much room one of its
-   * tasks needs.
+   * Adds a service that must run near the other services of this group. The group {@code newest}
+   * has the service's newest spec, which determines how much room one of its tasks needs.
    */
   void add(Presence presence, TaskGroup newest) {
     partners.add(presence);
@@ -36,8 +36,9 @@ final class AffinityGroup {
   }
 
   /**
-   * Checks whether a task may be placed on a node. The node must be near the group's existing
-   * tasks, if there are any, and must leave room for the services that have no task yet.
+   * Checks whether the mutual affinities of this group of services allow a task on a node. The node
+   * must be near the existing tasks of these services, if there are any. There must also be room
+   * nearby for the services that have no task yet.
    */
   boolean isOpen(int slot) {
     boolean isHere = own.around(slot) > 0;

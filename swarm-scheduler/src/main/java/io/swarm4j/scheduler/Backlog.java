@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Backlog implements ClusterModel.Listener {
   /**
-   * The groups that may be placeable, by priority. Groups of equal priority are processed in FIFO
-   * order.
+   * The queues of task groups that may be placeable, keyed by priority. Groups of equal priority
+   * are processed in FIFO order.
    */
   private final TreeMap<Integer, ArrayDeque<WaitingTasks>> queues = new TreeMap<>();
 
   /**
-   * The groups that contain tasks whose status does not show the current reason for waiting yet.
+   * The task groups that are queued for a status update, because some of their tasks do not show
+   * the current reason for waiting yet.
    */
   final ArrayDeque<WaitingTasks> telling = new ArrayDeque<>();
 
@@ -49,14 +50,14 @@ final class Backlog implements ClusterModel.Listener {
   private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
 
   /**
-   * The rejected preassigned tasks that have affinity or topology rules. A change on another node
-   * can make these tasks placeable.
+   * The tasks with affinity or topology rules that do not fit on their preassigned node. They are
+   * tracked separately, because a change on another node can make them placeable.
    */
   private final Map<TaskGroup, Map<TaskId, Held>> held = new LinkedHashMap<>();
 
   /**
-   * The services whose tasks were placed or stopped since the rules were last rechecked. Only the
-   * groups that these services affect need another check.
+   * The services whose tasks were placed or stopped since the placement rules were last checked.
+   * Only the waiting tasks whose rules refer to these services need another check.
    */
   private final Set<ServiceUsage> moved = new LinkedHashSet<>();
 
@@ -65,7 +66,8 @@ final class Backlog implements ClusterModel.Listener {
   private long tickets;
 
   /**
-   * Whether previously rejected tasks have been added to {@link #bound} since it was last sorted.
+   * Whether {@link #bound}, the queue of tasks with a preassigned node, needs sorting because
+   * previously rejected tasks have been queued again.
    */
   private boolean hasBoundAgain;
 
@@ -273,8 +275,8 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Returns the group to place next, which is the first group in the queue with the highest
-   * priority.
+   * Returns the group of waiting tasks to place next. This is the group that has been queued
+   * longest among those with the highest priority.
    */
   WaitingTasks next() {
     return firstQueue().element();
@@ -343,8 +345,8 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Removes the first group from {@link #telling}, after the status of all its tasks has been
-   * updated.
+   * Removes the first task group from the queue {@link #telling}, after the reason for waiting has
+   * been written into the status of all its tasks.
    */
   void told() {
     telling.remove().isTelling = false;

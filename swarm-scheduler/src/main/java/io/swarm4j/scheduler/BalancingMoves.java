@@ -134,8 +134,8 @@ public final class BalancingMoves {
   }
 
   /**
-   * Checks whether a task is the only active task of its slot. A task that is being replaced, or
-   * that stands in for an unreachable task, is not.
+   * Checks whether a task is the only active task of its slot. The result is false while the task
+   * is being replaced, or while it substitutes for a task on an unreachable node.
    */
   private boolean isAloneInItsSlot(Task task) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()

@@ -10,8 +10,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the built-in and custom placement filters, and identifies each filter by a check
- * number.
+ * Evaluates the built-in and custom placement filters. Each reason for which a node can be rejected
+ * is identified by an integer, called its check number.
  *
  * <p>The built-in filters have the lowest numbers, in Docker's order. Each custom filter has two
  * numbers, one for a rejection and one for an exception. Each scorer then has one number, for its
@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class Checks {
   static final int PASS = -1;
 
-  /** The check result for a slot of the {@link NodeTable} that holds no node. */
+  /**
+   * The result that the filter checks return for an index of the {@link NodeTable} at which there
+   * is no node.
+   */
   static final int ABSENT = -2;
 
   static final int READY = 0;
@@ -66,7 +69,10 @@ final class Checks {
     this.firstScorer = EXTENSIONS + 2 * extensions.filters.size();
   }
 
-  /** Returns the total number of check numbers. */
+  /**
+   * Returns the exclusive upper bound of the check numbers, which identify the reasons for which a
+   * filter or scorer can reject a node.
+   */
   int count() {
     return firstScorer + extensions.scorers.size();
   }
@@ -175,7 +181,7 @@ final class Checks {
     return group.rules == null ? null : group.rules.firstBroken(slot);
   }
 
-  /** Checks whether any custom filter or scorer applies to the group. */
+  /** Checks whether any custom filter or scorer applies to the tasks of the given group. */
   boolean isExtended(TaskGroup group) {
     return !group.filters.isEmpty() || !extensions.scorers.isEmpty();
   }
@@ -200,7 +206,10 @@ final class Checks {
     }
   }
 
-  /** Returns the short name of the filter or scorer with the given check number. */
+  /**
+   * Returns the short name of the placement filter or scorer that the given check number
+   * identifies.
+   */
   String name(int check) {
     if (check < EXTENSIONS) {
       return NAMES[check];
@@ -244,8 +253,9 @@ final class Checks {
   }
 
   /**
-   * Returns the reason for a task whose only candidate node was rejected by the given check. A node
-   * that no longer exists is reported as not available.
+   * Returns the reason for waiting to report for a task that can run on only one node, when the
+   * filter with the number {@code check} has rejected that node. A node that no longer exists is
+   * reported as not available.
    */
   Reason.NoSuitableNode refusalOf(int check) {
     Refusals refusals = new Refusals(this);

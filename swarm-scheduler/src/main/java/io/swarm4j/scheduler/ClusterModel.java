@@ -67,8 +67,8 @@ final class ClusterModel {
     default void waits(TaskGroup group, TaskId task) {}
 
     /**
-     * Called when a task of the group stops waiting for a node, other than by being placed through
-     * this model.
+     * Called when a task of the group no longer waits for a node although this model has not placed
+     * it, for example because the task was deleted.
      */
     default void left(TaskGroup group) {}
 
@@ -76,8 +76,8 @@ final class ClusterModel {
     default void bound(Task task) {}
 
     /**
-     * Called when a node has changed or gained capacity, so that it may accept tasks that it
-     * rejected before.
+     * Called when a node has changed or gained capacity, and so may now accept tasks that did not
+     * fit on it before.
      */
     default void eased(int slot) {}
 
@@ -198,7 +198,9 @@ final class ClusterModel {
   private void taskChanged(@Nullable Task before, @Nullable Task after, State state) {
     int now = after == null ? SchedulingState.NONE : SchedulingState.of(after);
     if (before != null && SchedulingState.of(before) == now) {
-      return; // This is the common case, in which an assigned task only makes progress.
+      // Skips the common case, in which an assigned task only advances its state, because that does
+      // not affect scheduling.
+      return;
     }
     Task task = after != null ? after : before;
     if (task == null) {
@@ -211,7 +213,8 @@ final class ClusterModel {
     }
     TaskGroup group = groupOf(task, state);
     if (group == null) {
-      return; // The task's service is already deleted, and the task will be too.
+      // Ignores the task, because its service is already deleted and the task will be deleted too.
+      return;
     }
     int slot = SchedulingState.slot(code);
     if (had == SchedulingState.NONE) {
@@ -329,8 +332,9 @@ final class ClusterModel {
   }
 
   /**
-   * Returns a fingerprint that changes whenever a task, node or rule changes that can affect the
-   * group's placement rules. Returns 0 for a group without rules.
+   * Returns a fingerprint of the tasks, nodes and rules that can affect the placement rules of a
+   * task group. The fingerprint changes whenever one of them changes. Returns 0 for a group without
+   * rules.
    */
   long situationOf(TaskGroup group) {
     Rules ofGroup = group.rules;
@@ -359,7 +363,7 @@ final class ClusterModel {
   }
 
   /**
-   * Assigns the reservation of the last {@link #take} to a task.
+   * Records that a task now owns the node capacity that the last call of {@link #take} reserved.
    *
    * @return the generic resources that the task receives
    */
@@ -451,7 +455,8 @@ final class ClusterModel {
     usage.groups.add(group);
     rules.add(group);
     for (TaskGroup other : others) {
-      if (other.users == 0) { // This group has no tasks, and was kept only for its failure history.
+      // Drops an older task group that has no tasks, and was kept only to remember its failures.
+      if (other.users == 0) {
         other.failures = null;
         dropIfUnused(other);
       }
@@ -472,9 +477,9 @@ final class ClusterModel {
   }
 
   /**
-   * Checks whether a group has the newest spec version of its service. Only that group is kept
-   * without tasks, because failures of an older spec are irrelevant and its rules must stop
-   * applying with its last task.
+   * Checks whether a task group has the newest spec version of its service. Only that group is kept
+   * when it has no tasks, in order to remember its failures. The failures of an older spec are
+   * irrelevant, and its placement rules must stop applying when its last task is gone.
    */
   private static boolean isNewest(TaskGroup group) {
     return group.service.groups.stream().noneMatch(other -> other.version > group.version);

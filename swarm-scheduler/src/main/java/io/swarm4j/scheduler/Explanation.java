@@ -56,7 +56,10 @@ public record Explanation(
     return verdicts.stream().anyMatch(Verdict.Suits.class::isInstance);
   }
 
-  /** Returns a copy of this explanation with the given account of the task's state. */
+  /**
+   * Returns a copy of this explanation with the given account, which describes the task's desired
+   * state, its actual state, and what the swarm is doing about the difference.
+   */
   public Explanation withAccount(Account whole) {
     return new Explanation(task, verdicts, summary, reason, remedies, whole);
   }

@@ -46,7 +46,7 @@ final class FailureLog {
     }
   }
 
-  /** Discards the failures of a removed node. */
+  /** Discards the recorded task failures of a node that was removed. */
   void forget(int slot) {
     for (int i = 0; i < size; i++) {
       int at = head + i & times.length - 1;

@@ -39,7 +39,7 @@ final class Findings {
   private final TaskGroup group;
   private final List<Condition> conditions;
 
-  /** The findings for insufficient CPU, keyed by the amount of free CPU. */
+  /** The cached rejections for insufficient CPU, keyed by the node's amount of free CPU. */
   private final Map<Long, Finding> cpuShortages = new HashMap<>();
 
   private final Map<Long, Finding> memoryShortages = new HashMap<>();
@@ -257,7 +257,8 @@ final class Findings {
   }
 
   /**
-   * Adds the findings for host ports in use, the limit of replicas per node, and cluster volumes.
+   * Adds the reasons why a node cannot take the task that concern host ports in use, the limit of
+   * replicas per node, and cluster volumes.
    */
   private void room(int slot) {
     if (checks.portTaken(group, slot)) {

@@ -22,10 +22,10 @@ final class ImageCensus {
   private final Map<Needs, ImageSupport> best = new HashMap<>();
 
   /**
-   * Records the current state of a node.
+   * Updates which images the nodes support, after a node has changed.
    *
    * @param now the node, or null if it was removed
-   * @return whether the results for other nodes may have changed
+   * @return whether the change may affect which other nodes are accepted for an image
    */
   boolean update(NodeId id, @Nullable Node now) {
     Node before = now == null ? nodes.remove(id) : nodes.put(id, now);
@@ -50,7 +50,10 @@ final class ImageCensus {
             .isMetBy(node, needs.image());
   }
 
-  /** Discards the cached result for requirements that no task has any more. */
+  /**
+   * Discards the cached result of the search for the nodes that best support an image. Called when
+   * no task has these placement requirements any more.
+   */
   void forget(Needs needs) {
     best.remove(needs);
   }

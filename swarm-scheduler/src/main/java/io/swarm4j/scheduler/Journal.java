@@ -1,8 +1,8 @@
 package io.swarm4j.scheduler;
 
 /**
- * A ring buffer of the recently changed node slots. Caches use it to update themselves
- * incrementally when they are next read.
+ * A ring buffer of the {@link NodeTable} indexes of recently changed nodes. Caches use it to update
+ * themselves incrementally when they are next read.
  */
 final class Journal {
   private final int[] ring;

@@ -1,8 +1,8 @@
 package io.swarm4j.scheduler;
 
 /**
- * Spreads tasks by visiting nodes in ascending order of their task count, which {@link Levels}
- * already maintains. Most nodes therefore never have to be examined.
+ * Selects nodes for the spread strategy by visiting them in ascending order of their task count.
+ * {@link Levels} already keeps the nodes in that order, so most nodes never have to be examined.
  *
  * <p>Nodes without a task of the service come first. They are taken from {@link Levels}, or from a
  * heap if few of them are eligible. Nodes that already have tasks of the service follow, from a
@@ -10,8 +10,8 @@ package io.swarm4j.scheduler;
  */
 final class LevelFill implements NodeSelector {
   /**
-   * The number of full nodes after which the selector restricts its candidates to the set of nodes
-   * with enough free CPU and memory.
+   * The number of nodes without room that the selector tries before it restricts its candidates to
+   * the nodes with enough free CPU and memory.
    */
   private static final int MAX_MISSES = 32;
 
@@ -41,7 +41,7 @@ final class LevelFill implements NodeSelector {
     this.nodes = model.nodes;
   }
 
-  /** Resets this selector for a group, with all nodes as candidates. */
+  /** Resets this selector to place the tasks of the given group, with all nodes as candidates. */
   LevelFill begin(TaskGroup newGroup) {
     group = newGroup;
     nodes.arrange();
@@ -118,8 +118,8 @@ final class LevelFill implements NodeSelector {
   }
 
   /**
-   * Chooses how to iterate over the candidates. Uses {@link Levels}, unless there are so few
-   * candidates that building a heap is cheaper than scanning all levels.
+   * Chooses how to iterate over the candidate nodes. Uses {@link Levels}, which orders all nodes by
+   * task count, unless there are so few candidates that building a heap is cheaper.
    */
   private void chooseWay(int count) {
     if (count > nodes.levels.used() * words / 8) {
@@ -151,8 +151,8 @@ final class LevelFill implements NodeSelector {
   }
 
   /**
-   * Reserves the next node in the order of {@link Levels} and returns its slot. Returns -1 if the
-   * selector has switched to another stage.
+   * Reserves room on the next node in ascending order of task count, and returns the node's index
+   * in the {@link NodeTable}. Returns -1 if the selector has switched to taking nodes from a heap.
    */
   private int nextFromLevels() {
     while (stage == Stage.LEVELS) {
@@ -193,7 +193,8 @@ final class LevelFill implements NodeSelector {
       }
       model.take(group, slot);
       if (stage == Stage.HEAP_OF_NEW) {
-        // The node is added again in the next stage, with the nodes that run the service.
+        // Removes the node from this heap of nodes without a task of the service. The next stage
+        // adds it again, with the other nodes that run the service.
         heap.removeTop();
       } else {
         heap.replaceTop(rank(slot));

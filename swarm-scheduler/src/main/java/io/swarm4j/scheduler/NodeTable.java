@@ -54,7 +54,10 @@ final class NodeTable {
   /** The position of each node, indexed by slot, or -1 for a slot without a node. */
   int[] positions = new int[0];
 
-  /** The slot of each node, indexed by position. */
+  /**
+   * Maps each node's position in the pseudo-random tie-breaking order to its slot, which is its
+   * index in this table's arrays.
+   */
   int[] slotAt = new int[0];
 
   /** A bit set, indexed by position, of the nodes that may receive new tasks. */
@@ -83,12 +86,12 @@ final class NodeTable {
     this.seed = seed;
   }
 
-  /** Returns the exclusive upper bound of the slot numbers. */
+  /** Returns the exclusive upper bound of the indexes (slots) of the nodes in this table. */
   int slotCount() {
     return slotCount;
   }
 
-  /** Returns the slot of a node, or -1 if the node is unknown. */
+  /** Returns a node's index (slot) in this table, or -1 if the node is unknown. */
   int slotOf(NodeId id) {
     Integer slot = slots.get(id);
     return slot == null ? -1 : slot;
@@ -103,7 +106,10 @@ final class NodeTable {
     return ids[slot];
   }
 
-  /** Returns the slot of a node, and allocates a slot if the node is not known yet. */
+  /**
+   * Returns a node's index (slot) in this table, and allocates an index if the node is not known
+   * yet.
+   */
   int claimSlot(NodeId id) {
     Integer known = slots.get(id);
     if (known != null) {

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The list of all findings against a node. Nodes with the same findings share one instance. */
+/**
+ * The list of all reasons why a node cannot run a task. Nodes with the same reasons share one
+ * instance.
+ */
 final class Objections {
   private static final int FEW = 4;
 
@@ -31,8 +34,8 @@ final class Objections {
   }
 
   /**
-   * Returns the instance that has these findings followed by {@code finding}. Repeated calls with
-   * the same finding return the same instance.
+   * Returns the list that consists of this list's reasons for rejecting a node, followed by {@code
+   * finding}. Repeated calls with the same finding return the same instance.
    */
   Objections and(Finding finding) {
     Objections next = more.get(finding);
@@ -72,7 +75,8 @@ final class Objections {
   }
 
   /**
-   * Returns the suggested change for each finding, using one of the rejected nodes as the example.
+   * Returns a suggested remedy for each reason in this list. The remedies name one of the rejected
+   * nodes as an example.
    */
   List<String> changes() {
     Node node = Objects.requireNonNull(first);

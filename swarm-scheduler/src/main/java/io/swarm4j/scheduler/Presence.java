@@ -16,7 +16,8 @@ final class Presence {
   private long version;
 
   /**
-   * Creates the counts, which are computed by the first call of {@link #refresh}.
+   * Creates the counts of a service's tasks for each value of a node attribute. The first call of
+   * {@link #refresh} computes them.
    *
    * @param tasks the number of the service's active tasks on each node, keyed by {@link NodeTable}
    *     slot
@@ -31,7 +32,10 @@ final class Presence {
     return topology;
   }
 
-  /** Recomputes the counts if any node has changed. Must be called before a series of queries. */
+  /**
+   * Recomputes the service's task count for each value of the node attribute, if any node has
+   * changed. Must be called before a series of queries.
+   */
   void refresh() {
     if (seen == nodes.natureChanges.end()) {
       return;
@@ -63,14 +67,17 @@ final class Presence {
   }
 
   /**
-   * Returns the number of the service's tasks on all nodes that have the same attribute value as
-   * the given node.
+   * Returns the number of the service's tasks on all nodes that have the same attribute value, such
+   * as the same zone, as the node in the given {@link NodeTable} slot.
    */
   int around(int slot) {
     return counts[values[slot]];
   }
 
-  /** Returns the number that identifies the attribute value of a node. */
+  /**
+   * Returns the number that identifies a node's value of the attribute, such as its zone. The node
+   * is given by its {@link NodeTable} slot.
+   */
   int valueOf(int slot) {
     return values[slot];
   }
@@ -103,8 +110,8 @@ final class Presence {
   }
 
   /**
-   * Returns the bit set of the attribute values that occur on the nodes in the bit set {@code
-   * positions}.
+   * Returns the values of the node attribute that occur on the given nodes. The result is a bit set
+   * of value numbers, and {@code positions} is a bit set of node positions.
    */
   long[] valuesOf(long[] positions) {
     long[] found = new long[Bits.words(Math.max(1, counts.length))];

@@ -43,8 +43,8 @@ final class QuotaGate {
   private final Map<String, ScopeUsage> usages = new HashMap<>();
 
   /**
-   * The tasks that terminated in the current transaction, by scope, in the state that they had
-   * before.
+   * The tasks that terminated in the current transaction, as they were before they terminated,
+   * keyed by the name of their scope.
    */
   private final Map<String, List<Task>> justEnded = new LinkedHashMap<>();
 
@@ -95,8 +95,9 @@ final class QuotaGate {
   }
 
   /**
-   * Ends a scheduling round by returning the waiting tasks that now fit to the scheduler. They are
-   * handled last, so that they do not take the quota of a task that is being replaced.
+   * Returns the tasks that were waiting for quota, and now fit, to the scheduler. This runs at the
+   * end of a scheduling round, so that these tasks do not take the quota that a replacement task
+   * needs.
    *
    * @return false if another transaction is needed to finish
    */

@@ -44,8 +44,8 @@ final class RankedFill implements NodeSelector {
   }
 
   /**
-   * Initializes the selector with only the first {@code count} entries of {@code slots} as
-   * candidates.
+   * Initializes the selector with a list of candidate nodes. The first {@code count} entries of
+   * {@code slots} are their indexes in the {@link NodeTable}.
    */
   RankedFill begin(int[] slots, int count) {
     for (int i = 0; i < count; i++) {
@@ -130,7 +130,10 @@ final class RankedFill implements NodeSelector {
       nodes.order();
     }
 
-    /** Reserves room for one task on the best node of this branch, and returns that node's slot. */
+    /**
+     * Reserves room for one task on the best node in this branch of the tree of spread preferences,
+     * and returns that node's index in the {@link NodeTable}.
+     */
     int take() {
       tasks++;
       if (!isLeaf) {

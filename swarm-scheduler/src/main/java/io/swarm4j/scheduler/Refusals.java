@@ -54,7 +54,10 @@ final class Refusals {
     return reason.verdicts().isEmpty() ? NO_NODE : NO_NODE + " (" + bareText(reason) + ")";
   }
 
-  /** Returns Docker's message for a task that its preassigned node rejects. */
+  /**
+   * Returns Docker's error message for a task that must run on a specific node, but does not pass
+   * that node's filters.
+   */
   static String bareText(Reason.NoSuitableNode reason) {
     return reason.verdicts().stream().map(FilterVerdict::text).collect(Collectors.joining("; "));
   }

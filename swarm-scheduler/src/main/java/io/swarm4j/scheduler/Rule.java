@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Rule {
   /**
-   * The weight of a soft rule that places a task so that another service's required affinity holds
-   * again. It is higher than any weight that users can set.
+   * The weight of the soft rule that draws a task towards another service whose required affinity
+   * to the task's service is currently violated. It is higher than any weight that users can set.
    */
   static final int URGENT = 1000;
 
@@ -36,7 +36,10 @@ abstract class Rule {
     this.weight = weight;
   }
 
-  /** Checks whether this rule would hold if one more task of the group were placed on a node. */
+  /**
+   * Checks whether this placement rule would hold if one more task were placed on the node in the
+   * given {@link NodeTable} slot.
+   */
   abstract boolean holds(int slot);
 
   /** Updates cached data after nodes have changed. Must be called before a series of queries. */
@@ -51,8 +54,8 @@ abstract class Rule {
   }
 
   /**
-   * Returns the node attribute that this rule groups nodes by. Supported only if {@link #isShared}
-   * is true.
+   * Returns the node attribute, such as the zone, by which this rule groups nodes. Supported only
+   * if {@link #isShared} is true.
    */
   Topology topology() {
     throw new IllegalStateException("not shared");
@@ -76,11 +79,11 @@ abstract class Rule {
     private final @Nullable AffinityGroup affinityGroup;
 
     /**
-     * Creates the rule.
+     * Creates a rule that places tasks near the tasks of the target {@code service}.
      *
      * @param affinityGroup the services that must all run near each other, if this service and the
-     *     target service belong to such a cycle; null if the tasks must wait until the target
-     *     service has a task
+     *     target service require each other through a cycle of affinities; null if the tasks must
+     *     wait until the target service has a task
      */
     Near(
         int weight,

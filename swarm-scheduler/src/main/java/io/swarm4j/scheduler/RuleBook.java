@@ -52,7 +52,10 @@ final class RuleBook {
     this.listener = listener;
   }
 
-  /** Checks whether no task group has any rule, which is the case in most swarms. */
+  /**
+   * Checks whether no service has an affinity, topology or preference rule, which is the case in
+   * most swarms.
+   */
   boolean isEmpty() {
     return ruled == 0;
   }
@@ -67,7 +70,8 @@ final class RuleBook {
       interested.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(group);
       for (TaskGroup target : named(other)) {
         target.rulesEdition++;
-        // A rule has no effect on other services until its own service has a placed task.
+        // Notifies the scheduler only if the service that declares the rule has a placed task.
+        // Until then, the rule has no effect on other services.
         if (group.service.counts.size() > 0) {
           listener.rulesChanged(target);
         }
@@ -96,9 +100,10 @@ final class RuleBook {
   }
 
   /**
-   * Invalidates the rules that refer to the service of a group that was added or removed.
+   * Invalidates the cached placement rules of the task groups that refer to the service of {@code
+   * group}, after that group was added or removed.
    *
-   * @param before the service to which the name referred before the change, or null
+   * @param before the service that had the same name before the change, or null
    */
   private void invalidateTowards(TaskGroup group, @Nullable ServiceUsage before) {
     String name = nameOf(group);
@@ -171,15 +176,19 @@ final class RuleBook {
     return names;
   }
 
-  /** Returns the index key for a service name in the scope of the given group. */
+  /**
+   * Returns the key under which a service name is indexed. The key includes the scope (tenant) of
+   * the given task group, because names are unique only within a scope.
+   */
   private static String key(TaskGroup group, String name) {
     String lowerCase = name.toLowerCase(Locale.ROOT);
     return group.scope.isEmpty() ? lowerCase : group.scope + "/" + lowerCase;
   }
 
   /**
-   * Builds the rules for a group from its own spec and from the rules of other services that refer
-   * to it. Returns null if there are no rules.
+   * Builds the placement rules for a task group (the tasks of one spec version of a service). They
+   * come from the group's own spec, and from the rules of other services that refer to its service.
+   * Returns null if there are no rules.
    */
   @Nullable Rules rulesFor(TaskGroup group) {
     String name = nameOf(group);

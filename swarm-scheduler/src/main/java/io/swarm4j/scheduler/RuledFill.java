@@ -9,9 +9,10 @@ import java.util.Map;
 /**
  * Selects nodes for tasks that have affinity, topology or preference rules.
  *
- * <p>Nodes that have equal values for all attributes of the rules and spread preferences form a
- * <em>cell</em>. Apart from its own node, a placed task affects all nodes of a cell equally. Each
- * placement therefore evaluates every cell once, and ranks only the chosen node again.
+ * <p>For speed, nodes are grouped into <em>cells</em>. The nodes of a cell have equal values for
+ * every attribute that the rules and spread preferences refer to, such as the zone. A placed task
+ * affects all nodes of a cell equally, apart from its own node. Each placement therefore evaluates
+ * the rules once per cell, and ranks only the chosen node again.
  */
 final class RuledFill implements NodeSelector {
   private final ClusterModel model;
@@ -123,8 +124,8 @@ final class RuledFill implements NodeSelector {
   }
 
   /**
-   * A set of nodes that have the same values for all spread preferences, and the same results for
-   * all rules that span several nodes.
+   * A set of nodes that are equivalent for placement. They have the same values for all spread
+   * preferences, and the same results for all rules that apply to a group of nodes such as a zone.
    */
   private static final class Cell {
     private final NodeHeap nodes;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rules {
   /**
-   * Whether the group's service and other services must all run near each other, and therefore need
-   * room together.
+   * Whether this service has mutual required affinities with other services, so that its tasks can
+   * be placed only where there is room for the tasks of those services, too.
    */
   final boolean inAffinityGroup;
 
@@ -30,7 +30,7 @@ final class Rules {
   private final List<Rule> sharedWishes = new ArrayList<>();
 
   /**
-   * Creates the set of rules.
+   * Creates a set of placement rules.
    *
    * @param involved the services whose tasks affect the results of these rules
    */
@@ -41,8 +41,9 @@ final class Rules {
   }
 
   /**
-   * Updates the rules after nodes have changed, and classifies them as required or soft, and as
-   * node-local or shared. Must be called before a series of queries.
+   * Updates the placement rules after nodes have changed. It also sorts them into required and soft
+   * rules, and into rules about a single node and rules about a group of nodes such as a zone. Must
+   * be called before a series of queries.
    */
   void refresh() {
     musts.clear();
@@ -105,8 +106,8 @@ final class Rules {
   }
 
   /**
-   * Returns the total weight of the soft rules that a node satisfies, excluding {@linkplain
-   * Rule#isShared shared} rules.
+   * Returns the total weight of the soft placement rules that a node satisfies. Rules that apply to
+   * a whole group of nodes ({@linkplain Rule#isShared shared} rules) are not counted.
    */
   int wishesForNode(int slot) {
     return sum(wishes, slot);
@@ -129,7 +130,10 @@ final class Rules {
     return sum;
   }
 
-  /** Returns the first required rule that a node violates, or null if the node violates none. */
+  /**
+   * Returns the first required placement rule that the node in the given {@link NodeTable} slot
+   * violates, or null if the node violates none.
+   */
   @Nullable Rule firstBroken(int slot) {
     for (Rule rule : all) {
       if (rule.weight == 0 && !rule.holds(slot)) {
@@ -139,7 +143,10 @@ final class Rules {
     return null;
   }
 
-  /** Passes each required rule that a node violates to {@code receiver}. */
+  /**
+   * Passes each required placement rule that the node in the given {@link NodeTable} slot violates
+   * to {@code receiver}.
+   */
   void forEachBroken(int slot, Consumer<Rule> receiver) {
     for (Rule rule : all) {
       if (rule.weight == 0 && !rule.holds(slot)) {

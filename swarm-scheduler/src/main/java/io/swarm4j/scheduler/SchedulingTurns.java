@@ -99,7 +99,8 @@ final class SchedulingTurns {
       return;
     }
     int priority = Preemption.priority(tx, task);
-    // Place the more important task first, because other tasks may have been preempted for it.
+    // Places waiting tasks of a higher priority before this task, because other tasks may have been
+    // preempted to make room for them.
     if (backlog.hasMoreImportantThan(priority)) {
       backlog.bound.addFirst(id);
       place(backlog.next(), tx);
@@ -171,7 +172,9 @@ final class SchedulingTurns {
       }
       int slot = group.keepsData ? takeHome(group, task, tx) : -1;
       if (slot >= 0) {
-        selector = null; // The selector's ranking does not reflect this placement.
+        // Discards the selector, because its ranking of the nodes does not include the task that
+        // was just placed without it.
+        selector = null;
       } else {
         selector = selector == null ? fill(waiting, tx.now()) : selector;
         slot = selector.next();
@@ -188,8 +191,9 @@ final class SchedulingTurns {
   }
 
   /**
-   * Binds a task to the node that its volume data requires, and returns whether it did so. This
-   * covers a volume that was assigned to a node earlier in the same transaction.
+   * Assigns a task to the node that has its volume data, if the task may run only there, and
+   * returns whether it did so. The task may not have a node yet because its volume got a node only
+   * earlier in the same transaction.
    */
   private static boolean bindsToHome(Task task, Transaction tx) {
     NodeId home = VolumeHomes.onlyHome(tx, task);

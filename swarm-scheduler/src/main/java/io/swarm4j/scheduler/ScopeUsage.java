@@ -20,22 +20,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the resources that the tasks of one scope use in a given state, and checks whether
- * another task fits into the scope's quota.
+ * Computes the resources that the tasks of one scope (tenant) use in a given state, and checks
+ * whether another task fits into the scope's quota.
  *
  * <p>A task counts from its assignment until it terminates, unless its node is down. Each slot
- * counts towards the quota with its largest task. Additional tasks in a slot, canaries, and global
- * tasks that are leaving their node use a separate allowance for updates. Including that allowance,
- * a scope may use twice its quota.
+ * counts towards the quota with its largest task.
  *
- * <p>The share of a task that has just terminated stays reserved for its pending replacement in the
- * same slot.
+ * <p>Updates need extra resources, so a scope may temporarily use up to twice its quota. The extra
+ * amount covers additional tasks in a slot, canary tasks, and global tasks that are leaving their
+ * node.
+ *
+ * <p>The resources of a task that has just terminated stay reserved for its pending replacement in
+ * the same slot.
  */
 final class ScopeUsage {
   private final State state;
   private final List<Account> accounts = new ArrayList<>();
 
-  /** Whether any counted task is stopping or uses the allowance for updates. */
+  /**
+   * Whether any task that counts towards the quota is stopping, or uses the extra quota that is
+   * available during updates.
+   */
   private boolean isChanging;
 
   private record Slot(ServiceId service, SlotKey key, int iteration) {
@@ -44,7 +49,7 @@ final class ScopeUsage {
     }
   }
 
-  /** The quota and the usage of one resource. */
+  /** The quota of one resource, such as memory, and the amount that a scope's tasks use. */
   private static final class Account {
     final Resource resource;
     final long quota;
@@ -60,11 +65,11 @@ final class ScopeUsage {
   }
 
   /**
-   * Computes the usage of a scope.
+   * Computes how much of its quota a scope (tenant) uses.
    *
    * @param scope the scope, or null if no quota applies
-   * @param justEnded the scope's tasks that terminated in the current transaction, in the state
-   *     that they had before
+   * @param justEnded the scope's tasks that terminated in the current transaction, as they were
+   *     before they terminated
    */
   ScopeUsage(State state, @Nullable Scope scope, List<Task> justEnded) {
     this.state = state;
@@ -143,7 +148,8 @@ final class ScopeUsage {
             "has no room for this task; scale down or remove other services, or have the quota"
                 + " raised");
       }
-      // A scope whose quota was lowered below its usage can still replace its tasks, one at a time.
+      // Exempts a plain replacement from the limit below, so that a scope whose quota was lowered
+      // below its usage can still replace its tasks one at a time.
       boolean isOnlyReplacement = !extra && growth == 0 && !isChanging;
       long more = beyond(account.inherited, task, amount);
       if (more > 0
@@ -172,16 +178,16 @@ final class ScopeUsage {
   }
 
   /**
-   * Returns the amount by which a task exceeds the share that is recorded for its slot, or 0 if it
-   * does not.
+   * Returns how much more of a resource the task needs than {@code shares} already counts for the
+   * task's slot, or 0 if the task needs no more.
    */
   private static long beyond(Map<Slot, Long> shares, Task task, long amount) {
     return Math.max(0, amount - shares.getOrDefault(Slot.of(task), 0L));
   }
 
   /**
-   * Checks whether a task's slot exists only during an update. This applies to canaries, and to
-   * global tasks on a node that the service's placement no longer allows.
+   * Checks whether a task's slot exists only during an update. This applies to canary tasks, and to
+   * tasks of a global service on a node that the service's placement no longer allows.
    */
   private boolean isExtra(Task task) {
     Service service = accounts.isEmpty() ? null : state.service(task.serviceId());

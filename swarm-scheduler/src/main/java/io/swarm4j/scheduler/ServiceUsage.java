@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceUsage {
   /**
-   * A bit set of the service's nodes is maintained in addition to the counts once the service runs
-   * on at least one in this many nodes.
+   * The density threshold for the bit set of the service's nodes. The bit set is maintained in
+   * addition to the task counts once the service runs on at least 1/{@code DENSE} of all nodes.
    */
   private static final int DENSE = 64;
 

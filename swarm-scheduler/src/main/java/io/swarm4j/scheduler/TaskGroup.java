@@ -61,7 +61,10 @@ final class TaskGroup {
    */
   final NodeSet.Shared nature;
 
-  /** The nodes with enough free CPU and memory for a task, or null if the tasks reserve neither. */
+  /**
+   * The nodes that have enough free CPU and memory for one task of this group, or null if the tasks
+   * reserve neither.
+   */
   final NodeSet.@Nullable Shared room;
 
   /** Whether CPU and memory alone determine if a node has room for another task of this group. */
@@ -84,13 +87,16 @@ final class TaskGroup {
    */
   long rulesEdition;
 
-  /** The value of {@link #rulesEdition} when {@link #rules} was built. */
+  /**
+   * The value of the change counter {@link #rulesEdition} when the cached {@link #rules} were
+   * built. The cache is stale if the two differ.
+   */
   long rulesRead = -1;
 
   /** The tasks of this group that are waiting for a node, or null if there are none. */
   @Nullable WaitingTasks waiting;
 
-  /** Provides the node sets that groups with equal requirements share. */
+  /** Provides cached sets of suitable nodes, which task groups with equal requirements share. */
   interface Sets {
     NodeSet.Shared nature(TaskGroup group);
 

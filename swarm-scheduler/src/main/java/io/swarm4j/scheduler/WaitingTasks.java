@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue of the tasks of one group that are waiting for a node.
+ * A FIFO queue of the tasks of one service and spec version that are waiting for a node.
  *
  * <p>Once a task cannot be placed, this class caches which filter rejects each node. After that,
  * only the nodes that change are evaluated again, and placement is attempted only on the nodes that
@@ -36,8 +36,8 @@ final class WaitingTasks {
   private Reason.NoSuitableNode reason = new Reason.NoSuitableNode(List.of());
 
   /**
-   * The value of {@link ClusterModel#situationOf} for the group when all nodes last rejected its
-   * tasks.
+   * The fingerprint of the relevant tasks, nodes and rules ({@link ClusterModel#situationOf}) at
+   * the time when no node could take this group's tasks.
    */
   long situation;
 
@@ -51,7 +51,8 @@ final class WaitingTasks {
   boolean isQueued;
 
   /**
-   * Whether this group is queued for updating the status of its tasks with the reason for waiting.
+   * Whether this group is queued for a status update, which writes the reason for waiting into each
+   * of its tasks.
    */
   boolean isTelling;
 
@@ -201,7 +202,8 @@ final class WaitingTasks {
   }
 
   /**
-   * Returns the slots of the candidate nodes. Only the first {@link #openCount} entries are valid.
+   * Returns the {@link NodeTable} indexes of the nodes that pass the filters. Only the first {@link
+   * #openCount} entries are valid.
    */
   int[] open() {
     return open;

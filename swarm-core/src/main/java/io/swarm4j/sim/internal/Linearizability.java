@@ -53,7 +53,7 @@ final class Linearizability {
   }
 
   /**
-   * A state of the register that the calls so far may have produced.
+   * A state in which the tested register may be after the calls so far.
    *
    * @param early the calls that have taken effect but have not returned yet
    */
@@ -162,8 +162,9 @@ final class Linearizability {
     private final Map<Position, List<BitSet>> used = new HashMap<>();
 
     /**
-     * Adds a configuration unless it is redundant, and removes those that it makes redundant.
-     * Returns whether it was added.
+     * Adds a candidate state of the linearizability search, unless a known candidate reaches the
+     * same position with a subset of its unknown-outcome calls. Removes the known candidates that
+     * the new one makes redundant in the same way. Returns whether the candidate was added.
      */
     boolean add(Configuration fresh) {
       List<BitSet> known = used.computeIfAbsent(fresh.position(), any -> new ArrayList<>());

@@ -21,15 +21,18 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
   /** The value of a register that does not exist. */
   public static final int ABSENT = -1;
 
-  /** The kind of swarm object that backs a register. */
+  /**
+   * The kind of swarm object that serves as a register, that is, as the value that the
+   * linearizability test reads and writes.
+   */
   public enum Kind {
     RECORD(Type.PUT, Type.PUT, Type.COMPARE_AND_SET, Type.REMOVE),
-    /** Two records that a transaction writes together. */
+    /** The register under test consists of two records that a transaction writes together. */
     TRANSACTION(Type.PUT, Type.INCREMENT, Type.SET, Type.REMOVE),
     SERVICE(Type.PUT, Type.CREATE, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET, Type.REMOVE),
-    /** A label of a node. Its value is 0 until it is first written. */
+    /** The register under test is a label of a node. Its value is 0 until it is first written. */
     NODE(Type.SET, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET),
-    /** Two services that a stack deployment writes together. */
+    /** The register under test consists of two services that a stack deployment writes together. */
     STACK(Type.PUT, Type.PUT, Type.PUT, Type.SET, Type.SET, Type.REMOVE),
     SCOPE(Type.CREATE, Type.SET, Type.SET, Type.REMOVE);
 
@@ -49,12 +52,18 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
     }
   }
 
-  /** The operation that a call performs on a register. */
+  /**
+   * The operation that a call of the linearizability test performs on a register, which is the
+   * swarm object under test.
+   */
   public enum Type {
     READ,
     /** Writes the value, and creates the register if it does not exist. */
     PUT,
-    /** Creates the register, and is rejected if it already exists. */
+    /**
+     * Creates the register (the swarm object that the linearizability test reads and writes). The
+     * call is rejected if the register already exists.
+     */
     CREATE,
     /**
      * Writes the value, and is rejected if the register does not exist. In a register of two
@@ -104,7 +113,10 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
     UNKNOWN
   }
 
-  /** Returns the name of the register, qualified by its kind. */
+  /**
+   * Returns the name of the object that this call reads or writes, qualified by the kind of the
+   * object.
+   */
   String register() {
     return kind + " " + name;
   }

@@ -73,11 +73,12 @@ record Register(int value, long version, boolean writtenSince) {
   private boolean mayRefuse(Operation call) {
     return switch (call.type()) {
       case READ, PUT -> false;
-      // The name of a removed scope stays in use for a while.
+      // Creating a scope may always be rejected, because the name of a removed scope stays in use
+      // for a while.
       case CREATE -> value != ABSENT || call.kind() == Kind.SCOPE;
       case SET, INCREMENT, REMOVE -> value == ABSENT;
-      // The engine itself writes objects other than records, so their version can change at any
-      // time.
+      // May be rejected for any object other than a record, because the orchestrator itself writes
+      // such objects and can change their version at any time.
       case COMPARE_AND_SET ->
           call.kind() != Kind.RECORD || writtenSince || call.seen().version() != version;
     };

@@ -9,14 +9,16 @@ import java.util.concurrent.CompletionStage;
 /** Performs the calls of a {@link Workload} through the API of one manager. */
 public interface RegisterClient extends AutoCloseable {
   /**
-   * Creates clients. The core module does not know the public API, so the simulation's {@code
-   * SimulatedParts} implements this interface if it does.
+   * Creates the clients of the linearizability test. The clients use the public API, which the core
+   * module cannot access. A {@code SimulatedParts} implementation that has access to that API
+   * therefore also implements this interface.
    */
   interface Factory {
     /**
-     * Creates a client of a simulated manager.
+     * Creates a client that performs the reads and writes of the linearizability test through a
+     * simulated manager.
      *
-     * @param node the host name of the node whose labels serve as registers
+     * @param node the host name of the node whose labels the test reads and writes
      */
     RegisterClient connect(
         Time time, Manager manager, Forwarder forwarder, ReadBarrier reads, String node);

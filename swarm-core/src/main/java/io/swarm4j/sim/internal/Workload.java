@@ -20,8 +20,8 @@ import java.util.TreeMap;
 public final class Workload {
   /**
    * The number of calls after which the workload switches to new registers. A call with an unknown
-   * outcome can explain a wrong value at any later time, so one long history proves less than
-   * several short ones.
+   * outcome can explain a wrong value at any later time, so checking several short call histories
+   * finds more violations than checking one long history.
    */
   private static final int CALLS_PER_GENERATION = 400;
 
@@ -42,7 +42,10 @@ public final class Workload {
   /** A call that has begun, to be passed to {@link Workload#end} with its result. */
   public record Invocation(long id, String client, Operation operation) {}
 
-  /** Creates a workload on registers of the given kinds. */
+  /**
+   * Creates a workload of random reads and writes for the linearizability test. The given kinds of
+   * swarm objects serve as the registers.
+   */
   public Workload(List<Kind> kinds, Chance chance) {
     this.kinds = List.copyOf(kinds);
     this.chance = chance;
@@ -50,7 +53,8 @@ public final class Workload {
   }
 
   /**
-   * Generates a client's next call and records that it begins now.
+   * Generates the next read or write that a client of the linearizability test performs, and
+   * records that the call begins now.
    *
    * @param mayWrite whether the call may be a write instead of a read
    */

@@ -54,8 +54,8 @@ abstract class Component {
   }
 
   /**
-   * Converts the component's value to a form that the given feature level supports. See {@link
-   * ValueCodec#atLevel}.
+   * Converts the record component's value to a form that older nodes at the given feature level can
+   * read. See {@link ValueCodec#atLevel}.
    */
   @Nullable Object atLevel(@Nullable Object value, @Nullable Object known, int level) {
     return value;

@@ -101,8 +101,8 @@ final class RecordValueCodec extends ValueCodec {
   }
 
   /**
-   * Returns the feature level annotation of each component. An element is null if all levels
-   * support the component.
+   * Returns the feature level annotation of each record component, which says which version of the
+   * stored format introduced it. An element is null if all levels support the component.
    */
   private @Nullable Newer[] newer() {
     @Nullable Newer[] found = newer;

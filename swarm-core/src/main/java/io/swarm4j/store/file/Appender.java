@@ -159,7 +159,7 @@ final class Appender {
       failure.addSuppressed(alsoFailed);
     }
     for (Entry entry : lost) {
-      // This has no effect on records that were already synced.
+      // Fails the record's future. This has no effect if the record was already synced.
       entry.done().completeExceptionally(failure);
     }
   }

@@ -46,8 +46,8 @@ final class LogRecovery {
    */
   LogWriter run() throws IOException {
     disk.migrate();
-    // The previous process may have exited after renaming a snapshot. Make that rename durable
-    // before the older files are deleted below.
+    // Syncs the directory before older files are deleted below. The previous process may have
+    // exited after renaming a snapshot, but before making the rename durable.
     disk.sync();
     List<String> names = disk.list();
     requireKnownNames(names);

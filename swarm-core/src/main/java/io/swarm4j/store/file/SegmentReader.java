@@ -193,7 +193,7 @@ final class SegmentReader {
 
   /** The kinds of data that can follow the last record of a segment. */
   enum Tail {
-    /** Only zeros follow, so the log was not closed cleanly. */
+    /** Only zeros follow the last record, so the log was not closed cleanly. */
     ZEROS,
 
     /** The end marker of a cleanly closed log follows. */

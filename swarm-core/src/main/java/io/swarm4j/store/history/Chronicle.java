@@ -46,14 +46,15 @@ public final class Chronicle {
   static final int BYTES_PER_CHANGE = 32;
 
   /**
-   * Divisor of the history's size limit that gives the space for full batches that are waiting to
-   * be packed.
+   * Batches of commits that are waiting to be packed (encoded compactly) may use the history's size
+   * limit divided by this number.
    */
   private static final int SIZE_PARTS = 3;
 
   /**
-   * Maximum number of changes in full batches that are waiting to be packed. The change feed keeps
-   * more changes than this in memory anyway.
+   * The maximum number of changes in completed batches that are waiting to be packed (encoded
+   * compactly). They cost no extra memory, because the change feed retains more changes than this
+   * anyway.
    */
   private static final int MAX_IN_BATCHES = 80_000;
 
@@ -63,7 +64,10 @@ public final class Chronicle {
    */
   private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
 
-  /** Divisor of the history's age limit that gives the maximum time span of the open batch. */
+  /**
+   * The newest batch of commits is closed once it spans more than the history's age limit divided
+   * by this number.
+   */
   private static final int TIME_PARTS = 16;
 
   private final List<PackedSteps> packed; // The packed commits, oldest first.
@@ -86,8 +90,8 @@ public final class Chronicle {
   }
 
   /**
-   * Returns a history with one more commit appended. When batches are packed, commits that exceed
-   * the limits are dropped.
+   * Returns a change history with one more commit appended. Old commits that exceed the limits are
+   * dropped only when a batch of commits is packed (encoded compactly).
    *
    * @param age how long commits are retained
    * @param size the maximum size of the history, in bytes
@@ -142,8 +146,8 @@ public final class Chronicle {
   }
 
   /**
-   * Returns how many of the oldest batches must be removed so that the total weight of the rest is
-   * at most {@code weight}.
+   * Returns how many of the oldest batches of commits must be removed so that the estimated size of
+   * the remaining batches is at most {@code weight}.
    */
   private static int countBeyond(List<FullBatch> all, long weight) {
     int count = all.size();
@@ -167,13 +171,17 @@ public final class Chronicle {
     return all;
   }
 
-  /** Returns whether there is a full batch that {@link #packBatches} has not packed yet. */
+  /**
+   * Returns whether there is a completed batch of commits that {@link #packBatches} has not encoded
+   * compactly yet.
+   */
   public boolean hasBatchToPack() {
     return !batches.isEmpty() && !batches.get(batches.size() - 1).isPacked();
   }
 
   /**
-   * Packs all full batches now, so that later commits do not have to. May be called on any thread.
+   * Packs (encodes compactly) all completed batches of commits now, so that later commits do not
+   * have to. May be called on any thread.
    */
   public void packBatches() {
     batches.forEach(FullBatch::pack);
@@ -239,8 +247,9 @@ public final class Chronicle {
   }
 
   /**
-   * Encodes the history for a snapshot. The first part says where the history begins, and the
-   * remaining parts hold the commits. The result is empty if the history is empty.
+   * Encodes the change history for a snapshot, as a sequence of byte arrays. The first array says
+   * where the history begins, and the others hold the commits. The result is empty if the history
+   * is empty.
    */
   public Iterable<byte[]> parts() {
     if (since == Long.MAX_VALUE) {
@@ -266,7 +275,7 @@ public final class Chronicle {
     return () -> all.stream().map(Chunk::encode).iterator();
   }
 
-  /** Restores a history from the result of {@link #parts}. */
+  /** Restores a change history from the encoded form that {@link #parts} returns. */
   public static Chronicle of(List<byte[]> parts) {
     if (parts.isEmpty()) {
       return EMPTY;

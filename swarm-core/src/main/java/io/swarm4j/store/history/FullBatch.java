@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed batch of commits in the change history, which the first thread that needs it packs into
- * bytes. This class is thread-safe.
+ * A completed batch of commits in the change history. The batch is encoded compactly (packed) by
+ * the first thread that needs the encoded form. This class is thread-safe.
  */
 final class FullBatch {
   private final int weight;
@@ -25,7 +25,10 @@ final class FullBatch {
     return at;
   }
 
-  /** Returns the estimated size of this batch, measured in task changes. */
+  /**
+   * Returns the estimated size of this batch of commits, in units of the space that one task update
+   * takes in the change history.
+   */
   int weight() {
     return weight;
   }

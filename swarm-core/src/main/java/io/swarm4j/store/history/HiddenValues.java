@@ -36,8 +36,8 @@ final class HiddenValues {
   private HiddenValues() {}
 
   /**
-   * Returns a copy of the service with placeholders for the sensitive values in all its spec
-   * versions and job runs.
+   * Returns a copy of the service in which placeholders replace the sensitive values, such as those
+   * of environment variables. This covers all spec versions and job runs of the service.
    */
   static Service hide(Service service) {
     List<SpecRevision> specs = newestFirst(service.history());
@@ -89,8 +89,9 @@ final class HiddenValues {
   }
 
   /**
-   * Returns a copy of the service in which each "unchanged" placeholder is replaced by the value
-   * from the next spec version, so that unchanged values compare as equal again.
+   * Returns a copy of the service in which the placeholders for hidden values can be compared
+   * between spec versions. Each placeholder that means "same as in the next version" is replaced by
+   * the value from that version.
    */
   static Service reveal(Service service) {
     List<SpecRevision> specs = newestFirst(service.history());
@@ -99,8 +100,9 @@ final class HiddenValues {
   }
 
   /**
-   * Replaces each "unchanged" placeholder with the value from the next spec version, so that
-   * unchanged values compare as equal again. The specs must be ordered newest first.
+   * Replaces each placeholder that means "same hidden value as in the next spec version" with the
+   * value from that version, so that unchanged values compare as equal again. The specs must be
+   * ordered newest first.
    */
   static List<SpecRevision> reveal(List<SpecRevision> specs) {
     List<SpecRevision> revealed = new ArrayList<>();

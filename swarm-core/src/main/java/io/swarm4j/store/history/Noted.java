@@ -19,13 +19,13 @@ public record Noted(List<Change> changes, int weight) {
   private static final int WEIGHT_OF_OTHERS = 16;
 
   /**
-   * Weight of a task deletion, measured in task changes. A deletion needs more undo data than an
-   * update.
+   * The estimated size of a task deletion in the change history, as a multiple of the size of a
+   * task update. A deletion needs more undo data than an update.
    */
   private static final int WEIGHT_OF_DELETED = 3;
 
   /**
-   * Selects and weighs the changes of a commit that are relevant to the history.
+   * Selects the changes of a commit that belong in the change history, and estimates their size.
    *
    * @param payload returns the bytes of text and content that a change retains
    */

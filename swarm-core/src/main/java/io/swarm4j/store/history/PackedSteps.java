@@ -6,13 +6,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A packed run of consecutive commits in the change history. If the commits concern only tasks,
- * they are already compact, so they are encoded as a {@link Chunk} only when a snapshot needs them.
+ * A run of consecutive commits of the change history in compact form. Commits that concern only
+ * tasks are already compact in memory, so they are encoded as a {@link Chunk} only when a snapshot
+ * needs them.
  */
 final class PackedSteps {
   /**
-   * Maximum number of task groups that are kept without encoding. With more groups, their strings
-   * would use significant memory that {@link Steps#bytes} does not count.
+   * The maximum number of groups of similar task changes that are kept in memory without encoding.
+   * With more groups, their strings would use significant memory that {@link Steps#bytes} does not
+   * count.
    */
   private static final int FEW_KINDS = 64;
 

@@ -9,10 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit of the change history that is not packed yet, linked to the unpacked commits before it.
+ * A commit of the change history that is not yet encoded compactly. It is the head of a linked list
+ * of such commits, newest first.
  *
- * @param weight the total weight of this commit and the commits before it
- * @param first the time of the oldest commit in the chain
+ * @param weight the estimated size of this commit and all earlier commits in the list
+ * @param first the time of the oldest commit in the list
  */
 record Recent(
     long revision,

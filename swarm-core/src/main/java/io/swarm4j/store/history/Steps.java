@@ -32,7 +32,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
   @SuppressWarnings("ArrayRecordComponent")
   record Tasks(TaskUndo undo, byte[] counts, byte[] own) {}
 
-  /** The authors of one commit, and the undo data for its changes of objects other than tasks. */
+  /**
+   * The users or clients that requested one commit, and the data needed to undo that commit's
+   * changes of objects other than tasks.
+   */
   record Others(int step, List<Authored> authors, List<ObjectUndo> undos) {}
 
   /** Returns the approximate encoded size, in bytes. */

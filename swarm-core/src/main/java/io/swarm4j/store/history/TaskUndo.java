@@ -18,17 +18,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes a transition that a group of tasks has in common. The data that differs between the tasks
- * is stored separately, with a fixed number of bytes per task.
+ * Undoes a change that a group of tasks has in common, such as the same state transition. The data
+ * that differs between the tasks is stored separately, with a fixed number of bytes per task.
  */
 sealed interface TaskUndo {
 
-  /** Returns the number of bytes that are stored for each task. */
+  /** Returns the number of bytes of undo data that are stored for each task. */
   int length();
 
   /**
-   * Reads the data of one task from {@code own}, and restores that task's previous value in {@code
-   * objects}.
+   * Reads the undo data of one task from the buffer {@code own}, and restores that task's previous
+   * value in {@code objects}.
    */
   void takeBack(ByteBuffer own, GoingBack objects);
 

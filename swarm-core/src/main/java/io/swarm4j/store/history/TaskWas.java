@@ -11,16 +11,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that a task had before an update. Fields that the update did not change are null or
- * empty.
+ * The values that a task had before an update, which the change history keeps in order to undo the
+ * update. Fields that the update did not change are null or empty.
  *
  * @param moved whether the update changed the task's node
  * @param nodeId the previous node if {@code moved} is true, or null if the task had no node
  * @param state the previous state, or null if the whole status is unchanged
- * @param reason the previous reason, or null if the task was simply in progress or was waiting for
- *     its predecessor
- * @param waited whether the task was waiting for its predecessor, whose id is stored separately for
- *     each task
+ * @param reason the previous reason in the task's status, or null if the task was progressing
+ *     normally or was waiting for the task that it replaces
+ * @param waited whether the task was waiting for the task that it replaces; the id of that task is
+ *     stored separately
  */
 record TaskWas(
     @Nullable TaskState desiredState,
@@ -93,8 +93,8 @@ record TaskWas(
   }
 
   /**
-   * Returns the reason to store for a group of tasks, or null for the reasons that are represented
-   * in another way.
+   * Returns the status reason to store once for a group of similar task changes. Returns null for
+   * "in progress" and "awaiting predecessor", which are reconstructed from other fields.
    */
   private static @Nullable Reason common(@Nullable Reason reason) {
     return reason instanceof Reason.InProgress || reason instanceof Reason.AwaitingPredecessor

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Undo {
 
-  /** Restores the previous values of the affected objects in {@code objects}. */
+  /**
+   * Undoes this change by writing the previous values of the changed objects into {@code objects}.
+   */
   void takeBack(GoingBack objects);
 
   /** The mutable set of objects to which undo operations are applied. */

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 public final class Epochs {
 
   /**
-   * Number of revisions to skip if the clock is behind. It corresponds to about two months at a
-   * thousand commits per second.
+   * The number of revisions to skip after a restore if the wall clock is too far behind to supply
+   * the new revision. It corresponds to about two months at a thousand commits per second.
    */
   private static final long SKIP_WITHOUT_CLOCK = 5_000_000_000L;
 
@@ -54,8 +54,9 @@ public final class Epochs {
   }
 
   /**
-   * The same objects and history, at the first revision of an epoch that begins now. The cluster is
-   * marked as {@linkplain FormerLeases#recovered recovered}.
+   * Returns a copy of a restored or recovered state whose revision has jumped ahead of all
+   * revisions that may have been lost. The copy has the same objects and change history, and its
+   * cluster is marked as {@linkplain FormerLeases#recovered recovered}.
    */
   public static View begin(View state, Instant now) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));

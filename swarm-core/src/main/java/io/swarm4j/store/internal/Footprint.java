@@ -26,8 +26,8 @@ public final class Footprint {
   private static final int MAP_ENTRY = 48;
 
   /**
-   * Maximum number of list elements that are searched for instances shared with the other version
-   * of an object.
+   * The maximum number of list elements that are searched for instances that two versions of an
+   * object share, when estimating the heap size of a change.
    */
   private static final int MAX_COMPARED = 128;
 

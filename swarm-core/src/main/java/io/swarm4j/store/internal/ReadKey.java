@@ -14,17 +14,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one query of the state, so that the query can be repeated on another state.
+ * Describes one query of the state, so that the query can be repeated on another state to detect a
+ * conflict.
  *
- * @param scope the scope to which the reader was confined; null if it saw all scopes
- * @param kind the name of a {@link StoredKind}, or the kind of the records; otherwise empty
- * @param name the name that was looked up; otherwise empty
- * @param id the object, owner, service or node that the query names; otherwise null
+ * @param scope the scope (tenant) to which the reader was confined; null if it saw all scopes
+ * @param kind the name of a {@link StoredKind}, or the kind of the queried records; empty if the
+ *     query has no kind
+ * @param name the name that was looked up; empty if the query has no name
+ * @param id the object, owner, service or node that the query refers to; null if there is none
  */
 @SinceLevel(5)
 public record ReadKey(
     Query query, @Nullable String scope, String kind, String name, @Nullable Id id) {
-  /** The queries to which every getter of {@link State} is reduced. */
+  /**
+   * The kinds of queries that are recorded for conflict detection. Every getter of {@link State} is
+   * recorded as one of these kinds.
+   */
   public enum Query {
     OBJECT,
     NAMED,
@@ -36,7 +41,10 @@ public record ReadKey(
     TASKS_ON
   }
 
-  /** Returns whether the query reads records or their dependents, which no reconciler rewrites. */
+  /**
+   * Returns whether the query reads the application's stored records or the objects that a record
+   * owns. No reconciler rewrites the answers to such a query.
+   */
   public boolean isAboutRecords() {
     return switch (query) {
       case RECORDS, RECORD_TOTALS, OWNED_BY -> true;
@@ -46,10 +54,10 @@ public record ReadKey(
   }
 
   /**
-   * Runs the query.
+   * Runs the query that this key describes, and returns its answer.
    *
    * @param whole a transaction that sees all scopes
-   * @return stored objects, ids or numbers
+   * @return the stored objects, ids or numbers that the query finds
    */
   public List<?> answerIn(StoreTransaction whole) {
     State state = scope == null ? whole : whole.in(scope);

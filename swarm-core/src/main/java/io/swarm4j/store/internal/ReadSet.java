@@ -12,20 +12,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the queries that a request or an admission hook makes of the state.
+ * Records the queries that a request or an admission hook makes of the state, so that conflicting
+ * changes can be detected at commit time.
  *
- * <p>The store's getters add the queries themselves, so the code that reads cannot forget one. The
- * set holds only {@linkplain ReadKey keys}. A validator repeats each query on the state that the
- * reader started from and on the state at the commit, and compares the answers. Views and
- * transactions without a set, such as those of the control loop, pay one null check for each read.
- * Thread-safe.
+ * <p>The store's getters record the queries themselves, so the reading code cannot forget one. The
+ * set holds only the {@linkplain ReadKey keys} of the queries, not their answers. To detect a
+ * conflict, a validator repeats each query on the state that the reader started from and on the
+ * state at the commit, and compares the answers.
+ *
+ * <p>Views and transactions without a read set, such as those of the control loop, pay one null
+ * check for each read. This class is thread-safe.
  */
 public final class ReadSet {
   private static volatile @Nullable Access access;
 
   private final Set<ReadKey> keys = new LinkedHashSet<>();
 
-  /** Gives this package access to the store's classes without adding to their public API. */
+  /**
+   * Gives this package access to package-private methods of the store's views and transactions, so
+   * that those methods need not be public.
+   */
   public interface Access {
     View recording(View view, ReadSet reads);
 
@@ -56,7 +62,10 @@ public final class ReadSet {
     return with(tx, this, reader);
   }
 
-  /** Runs {@code reader} without recording. Only for a check that the leader repeats by itself. */
+  /**
+   * Runs {@code reader} without adding its queries to the transaction's read set, so that they are
+   * not checked for conflicts. Use this only for a check that the leader repeats anyway.
+   */
   public static <T> T unrecorded(Transaction tx, Supplier<T> reader) {
     return with(tx, null, reader);
   }
@@ -96,7 +105,7 @@ public final class ReadSet {
     keys.add(key);
   }
 
-  /** Returns the queries so far, in the order of their first use. */
+  /** Returns the queries that have been recorded so far, in the order of their first use. */
   public synchronized List<ReadKey> keys() {
     return List.copyOf(keys);
   }

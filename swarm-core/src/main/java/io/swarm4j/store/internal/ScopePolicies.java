@@ -9,7 +9,10 @@ import java.util.Objects;
 
 /** Computes the effective policy of a scope. */
 public final class ScopePolicies {
-  /** The feature level from which newly created scopes have safer defaults. */
+  /**
+   * The first feature level (version of the data that all nodes understand) at which newly created
+   * scopes get safer defaults.
+   */
   public static final int LEVEL = 4;
 
   private ScopePolicies() {}

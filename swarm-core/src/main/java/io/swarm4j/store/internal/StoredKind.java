@@ -99,7 +99,7 @@ public enum StoredKind {
   /** Returns the kind of the object that has the given id. */
   public static StoredKind of(Id id) {
     if (id instanceof TaskId) {
-      return TASK; // This is a fast path, because most writes are tasks.
+      return TASK; // Checks for tasks first, because most writes are tasks.
     }
     for (StoredKind kind : ALL) {
       if (kind.idType == id.getClass()) {

@@ -179,7 +179,8 @@ public final class Seal {
 
   private SecretKey key(int dataKey, byte[] salt) {
     if (!ring.has(dataKey)) {
-      KeyRing more = others.get(); // This call may block, so no lock is held.
+      // Fetches the missing keys without holding a lock, because the call may block.
+      KeyRing more = others.get();
       if (more.has(dataKey)) {
         use(more);
       }

@@ -40,7 +40,10 @@ public final class SealedState {
   private static final long MAGIC = 0x53574D344A534E31L; // The ASCII bytes of "SWM4JSN1".
   private static final int BLOCK = 256 << 10;
 
-  /** The first feature level at which snapshots include the change history. */
+  /**
+   * The first feature level (version of the data that all nodes understand) at which snapshots
+   * include the change history.
+   */
   private static final int WITH_HISTORY = 2;
 
   private static final int MAX_BLOCK = 1 << 30;

@@ -60,10 +60,10 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
   }
 
   /**
-   * Returns the origin of a wall clock, which is the time that it showed when the monotonic clock
-   * was at zero.
+   * Returns the origin of a wall clock, which is the time that the wall clock showed when the
+   * monotonic clock was at zero.
    *
-   * @param time the time that the wall clock shows at this reading
+   * @param time the time that the wall clock shows at this reading of the monotonic clock
    */
   public Instant originOf(Instant time) {
     return time.minusNanos(nanos);

@@ -54,7 +54,10 @@ public final class SwarmClock implements Loop {
   /** Clocks that differ by less only delay a schedule by less than the scheduler calls late. */
   private static final Duration MAX_DISAGREEMENT = Duration.ofMinutes(1);
 
-  /** How long a new leader waits for the first readings before it reports them as missing. */
+  /**
+   * How long a new leader waits for the first clock readings from the other managers before it
+   * reports them as missing.
+   */
   private static final Duration FIRST_READINGS = Duration.ofSeconds(30);
 
   private final Loop own;
@@ -120,7 +123,8 @@ public final class SwarmClock implements Loop {
     managers.values().forEach(clock -> votes.add(clock.origin()));
     RemoteClock before = leader;
     while (before != null && votes.size() < all.size()) {
-      // The previous swarm time stands in for each manager that has not reported yet.
+      // Counts the previous swarm time as the vote of each manager that has not reported its clock
+      // yet.
       votes.add(before.origin());
     }
     agree(all.size() < 2 || votes.isEmpty() ? null : median(votes, before));
@@ -202,8 +206,9 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * Follows the time that this manager has itself announced as the leader, if a majority of the
-   * clocks confirms it. Otherwise a wrong clock would count as the one that the swarm had before.
+   * Makes the leader follow a time that it has announced to the other managers, but only if a
+   * majority of the managers' clocks agrees with that time. Without this condition, a wrong clock
+   * could later be taken for the swarm's previous time.
    */
   public synchronized void followOwn(Instant reading) {
     Instant announced = MonotonicTime.now(own).originOf(reading);

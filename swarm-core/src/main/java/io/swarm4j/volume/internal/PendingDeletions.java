@@ -31,7 +31,9 @@ public final class PendingDeletions {
    * @param volume the name of the volume, or an empty string for all volumes of the scope
    */
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
-    FeatureGate.finishUpgrade(tx); // Nodes of an older version would never confirm the deletion.
+    // Completes a pending upgrade of the swarm first, because nodes of an older version would never
+    // confirm the deletion.
+    FeatureGate.finishUpgrade(tx);
     if (tx.node(node) != null) {
       String name = name(idOf(tx, scope), volume);
       tx.put(StoredRecord.of(Scope.DEFAULT, KIND + node, name, Payload.of(name)));
@@ -44,8 +46,8 @@ public final class PendingDeletions {
   }
 
   /**
-   * Returns the node that must perform the deletion in the given record, or null if the record is
-   * not a pending deletion.
+   * Returns the node that must delete the volume data that the given record describes, or null if
+   * the record does not describe a pending deletion.
    */
   public static @Nullable NodeId node(StoredRecord record) {
     return record.kind().startsWith(KIND)

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the volumes of a swarm and the tasks that use them, and releases volumes. */
+/**
+ * Lists the volumes of a swarm and the tasks that use them. It also releases volumes, which makes
+ * the swarm forget on which node their data is.
+ */
 public final class VolumeCatalog {
   /** The first feature level at which the swarm stores volumes. */
   public static final int LEVEL = 3;

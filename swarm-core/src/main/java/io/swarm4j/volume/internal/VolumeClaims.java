@@ -28,8 +28,9 @@ public final class VolumeClaims {
   private static final SlotKey FIRST_OF_JOB = new SlotKey.Numbered(0);
 
   /**
-   * The slot number from which the slots of a job no longer add claims to an existing volume. A job
-   * can have any number of slots, so its claims must be bounded.
+   * The limit on the slots of a job that are recorded as users of an existing volume. Slots from
+   * this number on are not recorded, because a job can have any number of slots and the list must
+   * stay bounded.
    */
   private static final int MAX_OF_JOB = 1_000;
 
@@ -120,9 +121,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Moves the claims of a slot to the node of its newest running task. If no task is running, the
-   * claims move to the node of {@code seen}, unless a newer task of the slot has started, which
-   * makes {@code seen} a late report.
+   * Records the volumes of a slot as located on the node of the slot's newest running task. If no
+   * task is running, the node of {@code seen} is used instead. That report is ignored as outdated
+   * if a newer task of the slot has started.
    *
    * @param seen a task of the slot that has just been reported as started, or null
    */
@@ -164,9 +165,10 @@ public final class VolumeClaims {
   }
 
   /**
-   * Deletes the volumes of a removed node, except those that a numbered slot still claims. These
-   * are kept so that the slot's next task can report that it started without its data. The claims
-   * of global services are dropped, because their slots disappear with the node.
+   * Deletes the volumes of a removed node from the store, except those that a slot of a replicated
+   * service still uses. These are kept so that the slot's next task can report that it started
+   * without its data. The slots of global services disappear with the node, so their volumes are
+   * not kept.
    */
   public static void nodeRemoved(Transaction tx, NodeId node) {
     for (Volume volume : tx.volumes()) {
@@ -182,19 +184,20 @@ public final class VolumeClaims {
   }
 
   /**
-   * The event that causes the volumes of a task to be recorded. It determines whether an existing
-   * claim on another node is moved.
+   * The event that causes the location of a task's volumes to be recorded. The event determines
+   * whether a location on another node is overwritten.
    */
   private enum Occasion {
     /**
-     * The task was assigned to a node, but may never start there. A claim on another node is kept.
+     * The task was assigned to a node, but may never start there. If the task's volume is already
+     * recorded on another node, that record is kept.
      */
     ASSIGNED,
     /** The task has started. The slot's claims move to the task's node. */
     STARTED,
     /**
-     * The task is still running after a newer task of its slot has finished. The slot's claims
-     * return to the task's node.
+     * The task is still running after a newer task of its slot has finished. The slot's volumes are
+     * recorded on this task's node again.
      */
     RESUMED,
     /**
@@ -261,8 +264,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Replaces the claims of a volume. A volume without claims stays recorded because its node still
-   * has the data, unless that node has been removed.
+   * Replaces a volume's claims, which record the service slots that use the volume. A volume
+   * without claims stays in the store because its node still has the data. It is deleted only if
+   * that node has been removed.
    */
   private static void keep(Transaction tx, Volume volume, List<Claim> claims) {
     if (claims.isEmpty() && tx.node(volume.home()) == null) {

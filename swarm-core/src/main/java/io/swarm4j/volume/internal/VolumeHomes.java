@@ -40,7 +40,7 @@ public final class VolumeHomes {
    * node.
    */
   public static boolean isKept(ServiceSpec spec) {
-    // This runs for every new task, so it uses a plain loop.
+    // Uses a plain loop instead of a stream, because this runs for every new task.
     for (Mount mount : spec.task().container().mounts()) {
       if (mount.isLocalData()) {
         return true;
@@ -172,8 +172,8 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns a message that says where the data of a moved claim remains, such as {@code volume data
-   * stayed on node w1}.
+   * Returns a message that names the node on which a volume's data stayed when its task moved to
+   * another node, such as {@code volume data stayed on node w1}.
    */
   public static String leftBehind(Volume.Claim claim) {
     return "volume " + claim.source() + " stayed on node " + claim.formerHome();

@@ -32,7 +32,7 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
   }
 
   /**
-   * Returns the name that all tasks of the slot have in common, in which placeholders for the task
+   * Returns the volume name that all tasks of the slot have in common. Placeholders for the task
    * and the node are left unexpanded.
    */
   String source() {
@@ -40,8 +40,8 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
   }
 
   /**
-   * Returns whether the slot's next task mounts the same volume, which is not the case if the name
-   * contains the task's id or name.
+   * Returns whether the next task in the same slot will mount the same volume. That is not the case
+   * if the volume's name contains the task's id or name.
    */
   boolean outlivesTask() {
     return !source().contains("{{.Task.");

@@ -98,7 +98,8 @@ public final class AllocationAudit {
       if (change.latest() instanceof Service service) {
         services.add(service.id());
       } else if (change.latest() instanceof Task task && change.after() == null) {
-        // A removed service keeps its allocations until its last task is deleted.
+        // Checks the service of a deleted task again, because a removed service keeps its
+        // allocations only until its last task is deleted.
         services.add(task.serviceId());
       } else if (change.latest() instanceof Network network) {
         networks.add(network.id());

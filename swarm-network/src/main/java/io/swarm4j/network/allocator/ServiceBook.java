@@ -140,7 +140,8 @@ final class ServiceBook {
   }
 
   private @Nullable Shortage tryAllocate(Transaction tx, Service service, Set<PortKey> spoken) {
-    // A release that waits for promotion changes no ports or addresses, so use the stable spec.
+    // Uses the service's stable spec, because an update that is still waiting for promotion must
+    // not change ports or addresses.
     ServiceSpec spec = service.stable().spec();
     State scope = tx.in(service.scope());
     Wishes wishes = Wishes.ofService(scope, spec, networks.ingress());

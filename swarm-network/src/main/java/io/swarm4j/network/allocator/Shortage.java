@@ -19,12 +19,13 @@ record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
   static final String ADDRESS = "address";
 
   /**
-   * The kinds of resources that are shared by the whole swarm, not tied to one network or service.
+   * The kinds of scarce resources that the whole swarm shares, as opposed to those of one network
+   * or service.
    */
   enum Scarce {
     /** Networks and their subnets. */
     NETWORKS,
-    /** Published ports. */
+    /** The scarce resource is the range of published ports. */
     PORTS
   }
 
@@ -45,8 +46,8 @@ record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
   }
 
   /**
-   * Returns the shortage to report for a task that cannot be allocated because its service has this
-   * shortage.
+   * Returns the reason for waiting to report for a task whose service is itself still waiting for
+   * this missing resource.
    */
   Shortage of(ServiceId service) {
     return new Shortage(service, reason, true);

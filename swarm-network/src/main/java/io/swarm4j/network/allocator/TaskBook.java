@@ -39,7 +39,7 @@ final class TaskBook {
   private final AllocatorOptions options;
   private final Ids ids;
 
-  /** The tasks that were given addresses in the previous turn of the control loop. */
+  /** The tasks that were given addresses in the previous iteration of the leader's control loop. */
   private final List<Task> latest = new ArrayList<>();
 
   /**
@@ -75,8 +75,8 @@ final class TaskBook {
     for (Task task : latest) {
       Task now = tx.task(task.id());
       if (now == null || !Holdings.isHolder(now)) {
-        // The task was allocated and terminated within one turn, so no change reports its
-        // addresses.
+        // Releases the addresses here, because the task got them and terminated within one
+        // transaction, so no change will report them.
         release(task);
       }
     }
@@ -154,8 +154,8 @@ final class TaskBook {
   }
 
   /**
-   * Returns the PENDING status for a task. A reason for waiting that is unrelated to allocation,
-   * such as an earlier task in the same slot, is preserved.
+   * Returns the PENDING status for a task whose addresses have been allocated. If the task waits
+   * for another reason, such as an earlier task in the same slot, the new status keeps that reason.
    */
   private TaskStatus pending(Task task) {
     Reason reason = task.status().reason();
@@ -186,9 +186,9 @@ final class TaskBook {
   }
 
   /**
-   * Adds the networks that the kernel data plane needs to isolate scopes. A task of a named scope
-   * may need the scope's default network. Routers, and the tasks that routers can reach, need the
-   * ingress network.
+   * Adds the networks that a task needs when the kernel data plane isolates tenants. A tenant's
+   * task may need the default network of its scope. Routers (services such as reverse proxies that
+   * serve all tenants) and the tasks that they can reach need the ingress network.
    */
   private Wishes isolated(Transaction scope, Service service, ServiceSpec spec, Wishes asked) {
     NetworkId ingress = networks.ingress();

@@ -37,7 +37,7 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   static Wishes ofTask(
       State state, ServiceSpec spec, @Nullable NetworkId ingress, boolean everyTask) {
     boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
-    // Ports in host mode count, too.
+    // Any published port requires an address, including a port in host mode.
     boolean needsAddress = everyTask || !spec.endpoint().ports().isEmpty();
     boolean alone = needsAddress && ingress != null && spec.task().networks().isEmpty();
     return of(state, spec, published || alone ? ingress : null);
@@ -53,9 +53,9 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /**
-   * Returns whether the tasks of a service in a named scope must join the scope's default network
-   * to get outbound connectivity. They cannot share the engine's bridge with other scopes, and
-   * cannot send through the ingress network.
+   * Returns whether the tasks of a service in a named scope (tenant) must join the scope's default
+   * network to get outbound connectivity. Such tasks cannot share the Docker Engine's bridge with
+   * other scopes, and cannot send through the ingress network.
    */
   static boolean lacksWayOut(State scope, ServiceSpec spec) {
     if (scope.confinedTo().isEmpty() || isOnNode(scope, spec) || hasWayOut(scope, spec)) {

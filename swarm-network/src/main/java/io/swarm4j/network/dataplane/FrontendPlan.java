@@ -89,7 +89,8 @@ public final class FrontendPlan {
   }
 
   /**
-   * Computes the plan for a state.
+   * Computes the listeners and backends that the user-space load balancer needs for a state of the
+   * swarm.
    *
    * @param machine the addresses on which this machine lets the swarm listen
    * @param halted the nodes whose published ports must stay closed

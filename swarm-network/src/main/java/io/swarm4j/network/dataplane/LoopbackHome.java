@@ -46,7 +46,7 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
   public synchronized void begin(Control control, Transaction tx) {
     Network ingress = NetworkLookup.ingress(tx);
     if (ingress == null) {
-      return; // A new swarm has no addresses to keep.
+      return; // Does nothing for a new swarm, which has no addresses to keep yet.
     }
     Subnet mine = ingress.spec().pools().get(0).subnet();
     if (plan == null) {
@@ -57,7 +57,8 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    // The address block does not change while the swarm runs.
+    // Does nothing, because the swarm's block of loopback addresses does not change while the swarm
+    // runs.
   }
 
   @Override

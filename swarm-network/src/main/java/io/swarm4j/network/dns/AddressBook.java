@@ -23,8 +23,8 @@ public final class AddressBook extends AddressHolders {
   public record Entry(Id holder, List<NetworkId> networks) {}
 
   /**
-   * Returns the owner of an address, or null if it has none. This is the former form of {@link
-   * AddressHolders#holderOf}.
+   * Returns the task or service that owns an address, or null if there is none. {@link
+   * AddressHolders#holderOf} has replaced this method.
    */
   public @Nullable Entry find(Ip address) {
     Holder holder = holderOf(address);

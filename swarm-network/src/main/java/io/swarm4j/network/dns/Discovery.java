@@ -95,7 +95,8 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * Returns a variant for router services. It resolves only the services of named scopes, as {@code
+   * Returns a name lookup for routers, which are services such as reverse proxies that may reach
+   * the tasks of all tenants. It resolves only the services of named scopes (tenants), as {@code
    * <service>.<scope>}, to their IPv4 addresses on the ingress network.
    */
   Discovery forRouters() {
@@ -445,8 +446,8 @@ public final class Discovery implements NameResolver {
     for (Task task : tasks) {
       for (Attachment attachment : task.attachments()) {
         Ip address = task.reachedAt(attachment);
-        // If the addresses differ, the task's node has reported the real address, which is always
-        // returned.
+        // Applies the filter only to addresses that the swarm allocated. A different address is the
+        // real address that the task's node has reported, and is always returned.
         boolean own = address.equals(attachment.address());
         if (attachment.network().equals(network) && (!own || held.test(address))) {
           found.add(address);

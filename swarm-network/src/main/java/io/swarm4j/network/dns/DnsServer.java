@@ -262,7 +262,7 @@ public final class DnsServer implements AutoCloseable {
               udpForwarder.close();
             });
       } catch (RejectedExecutionException e) {
-        // Another thread has already shut down the loop.
+        // Ignores the rejection, because another thread has already shut down the loop.
       }
       Future<?> unused =
           loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -64,7 +64,8 @@ final class Exchange {
   }
 
   /**
-   * Delays a query until its client is ready to use the answer.
+   * Delays a DNS query until the client's networking is set up, so that the client can connect to
+   * the addresses in the answer.
    *
    * @param later receives a copy of the query on the loop once the client is ready
    * @return true if the query was delayed, or false if the caller must answer it now

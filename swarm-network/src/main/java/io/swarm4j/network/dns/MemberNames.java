@@ -42,8 +42,8 @@ public enum MemberNames {
   }
 
   /**
-   * Returns the setting from a service's labels, or {@link #READY} if the label is absent or
-   * invalid.
+   * Returns when the service's tasks become resolvable in DNS, as configured by the service's
+   * labels. Returns {@link #READY} if the label is absent or invalid.
    */
   static MemberNames orReady(Map<String, String> labels) {
     return "started".equals(labels.get(LABEL)) ? STARTED : READY;

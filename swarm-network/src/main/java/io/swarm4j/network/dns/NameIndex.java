@@ -84,7 +84,7 @@ final class NameIndex {
   private void add(State state, Service service) {
     for (NetworkAttachmentSpec wish : service.stable().spec().task().networks()) {
       Network network = NetworkLookup.find(state, wish.network());
-      // The ingress network is only for routing and has no names.
+      // Skips the ingress network, which is only for routing and has no DNS names.
       if (network != null && !network.spec().ingress()) {
         TreeSet<String> own = new TreeSet<>();
         own.add(lower(service.name()));

@@ -93,7 +93,9 @@ final class ServerRecords {
   private void addPublished(ServiceName name, ServiceId id) {
     Service service = state.service(id);
     if (service == null || !service.scope().isEmpty()) {
-      return; // The tasks of a named scope must not learn the addresses of nodes.
+      // Returns no records for a tenant's service, because the tasks of tenants must not learn the
+      // addresses of nodes.
+      return;
     }
     Set<NodeId> hosts = new HashSet<>();
     discovery

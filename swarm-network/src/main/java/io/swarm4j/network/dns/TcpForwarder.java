@@ -36,7 +36,10 @@ final class TcpForwarder {
     this.upstreams = upstreams;
   }
 
-  /** Forwards a query over TCP. The parameters are those of {@link UdpForwarder#ask}. */
+  /**
+   * Forwards a DNS query to the upstream servers over TCP. The parameters are those of {@link
+   * UdpForwarder#ask}.
+   */
   void ask(
       byte[] query,
       int questionEnd,

@@ -39,7 +39,8 @@ final class UpstreamSocket extends LoopSocket {
     DatagramChannel channel = DatagramChannel.open();
     try {
       channel.configureBlocking(false);
-      channel.connect(upstream); // The kernel then drops datagrams from all other senders.
+      // Connects the socket, so that the kernel drops datagrams from all other senders.
+      channel.connect(upstream);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;

@@ -81,7 +81,8 @@ final class Zone {
 
   /**
    * Returns the answer for a name that ends in {@link #SCOPES}, or null if the client is not a task
-   * of a router service.
+   * of a router. A router is a service, such as a reverse proxy, that may reach the tasks of all
+   * tenants.
    */
   @Nullable Answer answerRouter(String name, int type, @Nullable Id asker) {
     State state = discovery.state();

@@ -140,8 +140,8 @@ final class ServiceFrontends {
           return other.target();
         }
         if (other.name().equals(port.name()) && other.target() == port.target()) {
-          // This is the same port, but its published number has changed or was assigned
-          // dynamically.
+          // Remembers the port with the same name and target as a fallback match, because the
+          // published number may have changed or been assigned dynamically.
           byKind = other.target();
         }
       }

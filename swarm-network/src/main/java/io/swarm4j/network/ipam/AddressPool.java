@@ -34,8 +34,9 @@ public final class AddressPool {
   private static final int WINDOW = 1 << 24;
 
   /**
-   * The maximum distance by which {@link #restore} advances {@link #fresh}. An address further
-   * ahead is recorded separately, so that the addresses before it still count as unused.
+   * The maximum number of addresses that {@link #restore} skips when it advances {@link #fresh},
+   * the start of the never-used addresses. A restored address further ahead is recorded separately,
+   * so that the addresses before it still count as unused.
    */
   private static final int MAX_GAP = 1 << 16;
 

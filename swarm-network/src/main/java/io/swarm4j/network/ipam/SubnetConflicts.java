@@ -32,7 +32,8 @@ public final class SubnetConflicts {
     if (spec.pools().isEmpty()) {
       return List.of();
     }
-    State state = Confinement.whole(seen); // All scopes share one address space.
+    // Checks against the networks of all scopes (tenants), because they share one address space.
+    State state = Confinement.whole(seen);
     SubnetAllocator subnets = new SubnetAllocator(foreignRoutes);
     subnets.avoidHosts(state.nodes());
     for (Network network : state.networks()) {

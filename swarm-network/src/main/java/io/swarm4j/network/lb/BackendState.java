@@ -28,8 +28,9 @@ final class BackendState {
   }
 
   /**
-   * Returns whether the backend may take this connection despite slow start. The probability rises
-   * linearly with the backend's age, and reaches 1 after {@code slowStart} nanoseconds.
+   * Returns whether a newly added backend may take this connection during its slow start, which
+   * ramps up its traffic. The probability rises linearly with the backend's age, and reaches 1
+   * after {@code slowStart} nanoseconds.
    */
   boolean isDue(long now, long slowStart, int turn) {
     long age = now - since;

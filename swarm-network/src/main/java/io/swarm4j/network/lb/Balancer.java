@@ -225,7 +225,8 @@ public final class Balancer implements AutoCloseable {
       try {
         control.execute(reconciler::stop);
       } catch (RejectedExecutionException e) {
-        // Another thread has already shut down the loop, so only the wait below remains.
+        // Ignores the rejection, because another thread has already shut down the loop. This call
+        // still waits for the threads below.
       }
       for (ProxyLoop loop : loops) {
         Future<?> unused =

@@ -165,7 +165,8 @@ final class ProxySession {
 
   private void connect() {
     while (!closed) {
-      // Read the frontend for each attempt, because the listener may have been given another one.
+      // Reads the listener's frontend again for each attempt, because a new configuration may have
+      // replaced it.
       FrontendState now = listener.frontend();
       Target next = now.next(tried, clientHash(), loop.ticker().nanoTime());
       if (next == null) {
@@ -420,8 +421,8 @@ final class ProxySession {
    * @return whether any bytes were read
    */
   private boolean relay(ProxySocket from, ProxySocket to) throws IOException {
-    // The selector may still report an event for an interest that was removed earlier in this
-    // iteration.
+    // Ignores a stale read event. The selector may still report an event for an interest that was
+    // removed earlier in this iteration.
     if (from.inputEnded() || to.hasUnsent()) {
       from.ignore(Watch.READ);
       return false;

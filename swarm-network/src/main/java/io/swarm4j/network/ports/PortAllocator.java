@@ -231,9 +231,9 @@ public final class PortAllocator {
   }
 
   /**
-   * Returns the number that the service previously had for this port, and removes that entry from
-   * {@code former}. Returns 0 if there was none, or the service now requests that number
-   * explicitly.
+   * Returns the published number that the service previously had for this port, so that the port
+   * can keep it, and removes the matching entry from {@code former}. Returns 0 if there was no such
+   * number, or if the service now requests that number explicitly.
    */
   private static int keep(List<PortSpec> former, PortSpec port, List<PortSpec> wanted) {
     for (PortSpec old : former) {

@@ -28,8 +28,8 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
   private static final String COMMENT = "-m comment --comment swarm4j -j ";
 
   /**
-   * The match expressions for traffic to published ports, including ports that the engine
-   * publishes, and for the replies.
+   * The iptables match expressions for traffic to published ports, including ports that the Docker
+   * Engine publishes, and for the replies.
    */
   private static final List<String> PUBLISHED =
       List.of(

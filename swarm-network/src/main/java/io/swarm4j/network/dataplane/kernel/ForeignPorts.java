@@ -71,9 +71,9 @@ final class ForeignPorts {
   }
 
   /**
-   * Returns an entry that maps the port on 127.0.0.1 to itself, so that the host's program keeps
-   * receiving that traffic. An entry for a specific address takes precedence over an entry for all
-   * addresses.
+   * Returns a port mapping that forwards the port on 127.0.0.1 to itself, so that the host program
+   * that listens there keeps receiving its traffic. This works because a mapping for a specific
+   * address takes precedence over a mapping for all addresses.
    */
   private static PublishedPort toLocalhost(PublishedPort port) {
     List<Target> itself = List.of(new Target(LOCALHOST, port.port()));

@@ -54,8 +54,9 @@ final class HostRouting {
   private final NamespaceTools host;
 
   /**
-   * The desired entries and the output of {@link #GLANCE} at the last time when the kernel was
-   * found to be correct, for each address family.
+   * For each address family, the desired rules and routes together with the kernel's listing
+   * ({@link #GLANCE}) from the last check that found them in place. While both are unchanged, the
+   * full check is skipped.
    */
   private final Map<Family, String> agreed = new EnumMap<>(Family.class);
 

@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Manages the ingress network interfaces of the tasks in named scopes. Such an interface accepts
- * connections from nodes and routers, but cannot open any. An nftables table in the task's
- * namespace enforces this, and is installed before the interface is created. All methods block.
+ * Manages the ingress network interfaces of the tasks in named scopes (tenants). Such an interface
+ * accepts connections from nodes and from router services such as reverse proxies, but cannot open
+ * any. An nftables table in the task's namespace enforces this, and is installed before the
+ * interface is created. All methods block.
  *
- * <p>The node creates these interfaces instead of the Docker Engine. The engine would let all
- * containers on the network resolve each other's names, and would let any container claim a name
- * through its host name.
+ * <p>The node creates these interfaces instead of the Docker Engine. The Docker Engine would let
+ * all containers on the network resolve each other's names, and would let any container claim a
+ * name through its host name.
  */
 final class IngressLinks {
   private static final String DEVICE = "ingress0";
@@ -61,7 +62,8 @@ final class IngressLinks {
   private void put(NetworkNamespace namespace, Ip address, boolean known, KernelConfig config) {
     NamespaceTools task = new NamespaceTools(namespace, host.commands());
     task.nft(guard(config.isolation().callers()));
-    // The interface may be left from before a restart of the node.
+    // Creates the interface only if it is missing, because it may be left from before a restart of
+    // the node.
     if (!known && !isThere(task, address)) {
       config.overlays().stream()
           .filter(overlay -> overlay.subnet().contains(address))
@@ -127,8 +129,8 @@ final class IngressLinks {
   }
 
   /**
-   * Returns the differences between the tasks' actual ingress interfaces and filter tables and the
-   * desired ones.
+   * Compares each task's ingress network interface and nftables filter table with the desired
+   * configuration, and returns the differences.
    */
   List<Difference> differences(Isolation isolation) {
     List<Difference> found = new ArrayList<>();

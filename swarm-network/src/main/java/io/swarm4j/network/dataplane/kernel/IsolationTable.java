@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The nftables table on a host that restricts the traffic from the overlay networks of named
- * scopes. It identifies that traffic by the incoming bridge, regardless of the source address. The
- * rules do not grow with the number of scopes, and a host without such a network does not have the
- * table.
+ * The nftables table on a host that restricts the traffic from the overlay networks of named scopes
+ * (tenants). It identifies that traffic by the incoming bridge, regardless of the source address.
+ * The rules do not grow with the number of scopes, and a host without such a network does not have
+ * the table.
  *
  * <p>{@link NatTable} isolates all overlay networks from each other. {@link IngressLinks} protects
  * the ingress network, which the scopes share.
@@ -35,8 +35,9 @@ record IsolationTable(Isolation isolation, int port) {
   private static final int BEFORE_NAT = -110;
 
   /**
-   * The rules for new connections from a named scope to the address of a node. Only DNS queries and
-   * the ports of routers and of the routing mesh are allowed.
+   * The rules for new connections from a tenant's tasks to the address of a node. They allow only
+   * DNS queries, the ports of the routing mesh, and the ports of routers (services such as reverse
+   * proxies that serve all tenants).
    *
    * <p>A connection to a port of the routing mesh is marked, so that this node translates it. It
    * must not travel to the addressed node, where a host program may be using the port.
@@ -149,8 +150,8 @@ record IsolationTable(Isolation isolation, int port) {
     if (next.isEmpty()) {
       return isEmpty() ? List.of() : removal();
     } else if (isEmpty() || !isolation.engines().equals(next.isolation.engines())) {
-      // Recreate the table, because nft may reject a range in the transaction that deletes a range
-      // contained in it.
+      // Recreates the table, because nft may reject adding an address range in the same transaction
+      // that deletes a smaller range inside it.
       return next.create();
     }
     List<String> commands = new ArrayList<>();

@@ -51,7 +51,10 @@ public record KernelConfig(
     called = Set.copyOf(called);
   }
 
-  /** Creates a configuration for a node that runs no tasks of named scopes. */
+  /**
+   * Creates a configuration for a node that runs no tasks of tenants (named scopes), and therefore
+   * needs no isolation rules.
+   */
   public KernelConfig(
       long revision,
       List<Overlay> overlays,

@@ -57,8 +57,8 @@ public final class KernelNode {
   private final Map<TaskId, NetworkNamespace> namespaces = new TreeMap<>();
 
   /**
-   * The namespace of the most recent call to {@link #joined} for each task. The task is set up in
-   * that namespace unless it leaves first.
+   * The network namespace that was most recently passed to {@link #joined} for each task. The
+   * task's networking is set up in that namespace, unless the task leaves the namespace first.
    */
   private final Map<TaskId, NetworkNamespace> joining = new TreeMap<>();
 
@@ -177,7 +177,8 @@ public final class KernelNode {
 
   private void apply() {
     if (applying != null || view.revision() == 0) {
-      // Until the state is known, keep the kernel configuration from before the node's restart.
+      // Leaves the kernel configuration from before the node's restart in place, because the node
+      // has not received the swarm's state yet.
       return;
     }
     if (!dirty) {
@@ -267,15 +268,18 @@ public final class KernelNode {
   }
 
   /**
-   * Returns whether all of the task's networks are set up with the node's current addresses, and
-   * stay so in any configuration that is being applied. The addresses matter because the node gets
-   * a new address on a network if its last task left before this task arrived.
+   * Returns whether the kernel has all of the task's networks set up with this node's current
+   * addresses. A configuration that is still being applied must contain these addresses, too. The
+   * addresses are compared because the node gets a new address on a network if its last task there
+   * left before this task arrived.
    */
   private boolean isReady(Task task) {
     Task known = view.task(task.id());
     Node self = view.node(node);
     if (known == null || self == null || !node.equals(known.nodeId())) {
-      return false; // The local state does not yet contain the task's assignment to this node.
+      // The task is not ready, because the local state does not yet contain its assignment to this
+      // node.
+      return false;
     }
     KernelConfig next = applying;
     return known.attachments().stream()
@@ -309,8 +313,8 @@ public final class KernelNode {
    * Returns a stage that completes with the node's overlay networks once the bridges of all of the
    * task's networks exist.
    *
-   * <p>For a task of a named scope, the result contains only networks of that scope. {@link
-   * #started} connects such a task to the ingress network.
+   * <p>For a task of a named scope (tenant), the result contains only networks of that scope.
+   * {@link #started} connects such a task to the ingress network.
    */
   public CompletionStage<Map<NetworkId, Overlay>> ready(Task task) {
     CompletableFuture<Map<NetworkId, Overlay>> done = new CompletableFuture<>();
@@ -422,8 +426,8 @@ public final class KernelNode {
         .thenComposeAsync(
             found -> {
               if (!namespace.equals(joining.get(task))) {
-                // In the meantime the task has left, or its container has restarted in another
-                // namespace.
+                // Skips the setup, because the task has left this namespace in the meantime, or its
+                // container has restarted in another namespace.
                 return touch();
               }
               intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));
@@ -512,9 +516,9 @@ public final class KernelNode {
   }
 
   /**
-   * Repairs the overlay bridges after the Docker Engine has created or removed a network. The
-   * engine creates its own bridge if the overlay's bridge has just been removed. It later deletes
-   * that bridge with its network, even if the overlay uses the bridge by then.
+   * Repairs the overlay bridges after the Docker Engine has created or removed a network. If an
+   * overlay's bridge has just been removed, the Docker Engine creates a bridge itself. It later
+   * deletes that bridge together with its network, even if the overlay uses the bridge by then.
    *
    * @return a stage that completes once the bridges are intact, or a complete reconfiguration has
    *     been scheduled

@@ -323,8 +323,8 @@ public final class KernelPlane implements AutoCloseable {
         () -> {
           if (inForce != null) {
             inForce.tasks().stream()
-                // The DNS redirection of these tasks would otherwise point to a server that no
-                // longer exists.
+                // Removes the DNS redirection of these tasks, which would otherwise point to a
+                // server that no longer exists.
                 .filter(task -> task.detour() != null)
                 .forEach(task -> kernel.tasks().vacate(task.namespace()));
           }

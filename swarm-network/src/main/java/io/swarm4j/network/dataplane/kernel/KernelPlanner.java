@@ -119,8 +119,8 @@ final class KernelPlanner {
 
   /**
    * Returns the container ports to which programs of the host connect. These are the ports behind
-   * the engine's proxy, and the ports through which the node's DNS server reaches the engine's
-   * resolver.
+   * the Docker Engine's port proxy, and the ports through which the node's DNS server reaches the
+   * Docker Engine's resolver in a container.
    */
   private Set<Target> called(State state, List<LocalTask> tasks) {
     Set<Target> called = new HashSet<>();
@@ -146,16 +146,17 @@ final class KernelPlanner {
   }
 
   /**
-   * Records that the task belongs to a container that was connected to its network after creation.
-   * A null {@code container} removes the record.
+   * Records that the task's container was connected to the task's network only after the container
+   * was created. A null {@code container} removes the record.
    */
   void know(TaskId task, @Nullable Latecomer container) {
     latecomers.compute(task, (id, before) -> container);
   }
 
   /**
-   * Returns the DNS view of each task whose container has several tasks or needs its DNS queries
-   * redirected, as computed by the last call of {@link #config}.
+   * Returns the DNS settings of the tasks that need special treatment, as computed by the last call
+   * of {@link #config}. These are the tasks that share a container with other tasks, or whose DNS
+   * queries are redirected.
    */
   Map<TaskId, Outlook> outlooks() {
     return outlooks;
@@ -200,9 +201,9 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the entry for one container, combining all of its tasks. Containers on the same
-   * networks share one list of virtual services, so that changes to the list are computed only
-   * once.
+   * Returns the kernel configuration for one container, combining all tasks that share its network
+   * namespace. Containers on the same networks share one list of virtual services, so that changes
+   * to the list are computed only once.
    */
   private LocalTask container(State state, NetworkNamespace namespace, List<Task> tasks) {
     StringJoiner id = new StringJoiner("+");
@@ -278,9 +279,10 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the network through which published ports reach a task, or null if there is none. In
-   * the default scope, this is the ingress network if the task is attached to it, and otherwise the
-   * task's first network. In a named scope, it is the network of the task's default route.
+   * Returns the network through which published ports reach a task, or null if there is none. For a
+   * task of the default scope, this is the ingress network if the task is attached to it, and
+   * otherwise the task's first network. For a tenant's task, it is the network of the task's
+   * default route.
    */
   private static @Nullable Network entrance(State state, Task task) {
     if (!task.scope().isEmpty()) {

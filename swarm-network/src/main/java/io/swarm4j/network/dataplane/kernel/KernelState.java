@@ -255,7 +255,8 @@ final class KernelState {
   private void change(IsolationTable before, IsolationTable after) {
     List<String> changes = before.changesTo(after);
     if (changes.containsAll(IsolationTable.removal())) {
-      // Tables are always recreated or deleted by a separate nft process, not through the session.
+      // Uses a separate nft process instead of the long-lived session, as for every change that
+      // recreates or deletes a table.
       host.nft(changes);
     } else if (!changes.isEmpty()) {
       session.apply(changes);

@@ -333,7 +333,8 @@ record NatTable(
   }
 
   /**
-   * Passes the key and the endpoint of each slot of the given kind of entries to {@code action}.
+   * Passes the key and the endpoint of each element in the load-balancing maps of the given kind to
+   * {@code action}.
    */
   void forEachSlot(Kind kind, BiConsumer<String, String> action) {
     elements.forEach(
@@ -498,8 +499,8 @@ record NatTable(
   }
 
   /**
-   * Adds the rule that rejects packets to virtual addresses without a backend. Otherwise a client
-   * would wait for some host to answer for the address.
+   * Adds the rule that rejects packets to virtual addresses without a backend, so that a client
+   * fails immediately instead of waiting for a reply.
    */
   private void createRefusal(List<String> commands) {
     add("set", UNSERVED, " { type " + family.type + "; }", commands);

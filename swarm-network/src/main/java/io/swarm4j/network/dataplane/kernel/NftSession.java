@@ -16,8 +16,8 @@ final class NftSession implements NftChanges {
   private static final Logger log = LoggerFactory.getLogger(NftSession.class);
 
   /**
-   * A harmless nft command that is sent after each change. Its known answer marks the end of the
-   * change's output.
+   * A harmless nft command that is sent after each change to the ruleset. Its response is known in
+   * advance, and marks the end of nft's output for that change.
    */
   private static final String MARK = "describe tcp dport\n";
 

@@ -216,7 +216,8 @@ final class OverlayDevices {
   private static List<String> forget(Ip gone, Overlay overlay) {
     String entry = linkAddress(gone) + " dev " + overlay.vxlan();
     if (gone.equals(overlay.address())) {
-      // The address now belongs to the bridge itself, so the bridge's entry must stay.
+      // Deletes only the VXLAN device's entry. The address now belongs to the bridge itself, so the
+      // bridge's entry must stay.
       return List.of("fdb del " + entry);
     }
     return List.of("fdb replace " + entry + " master static", "fdb del " + entry + " self master");

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redirects a container's DNS queries from one address to the node's DNS server. This is sufficient
- * if the container's engine forwards queries to an address that the node used to have.
+ * Redirects a container's DNS queries from one address to the node's DNS server. This simple
+ * redirection is sufficient if the Docker Engine forwards the container's queries to a former
+ * address of the node.
  */
 record Redirect(Ip asked, Ip server) implements NameDetour {
   /** The hook priority of the redirection, which runs before the Docker Engine's rules. */

@@ -37,8 +37,9 @@ record ServiceShare(
     Map<NetworkId, List<VirtualService>> virtual) {
 
   /**
-   * A placeholder network id for the virtual addresses that services of named scopes have on the
-   * ingress network. Only routers may use these addresses.
+   * A placeholder network id under which the ingress virtual addresses of tenants' services are
+   * listed. Only routers (services such as reverse proxies that may reach all tenants) may use
+   * these addresses.
    */
   static final NetworkId ROUTED = new NetworkId(0, 0);
 
@@ -50,7 +51,8 @@ record ServiceShare(
   }
 
   /**
-   * Computes a service's contribution from its frontends.
+   * Computes the published ports and virtual addresses that one service adds to a node's kernel
+   * configuration.
    *
    * @param interfaces the addresses of each interface of the node; empty while they are not known
    *     yet
@@ -76,9 +78,10 @@ record ServiceShare(
   }
 
   /**
-   * Returns the address to which a published port forwards for a backend. A task on this node sees
-   * the client's real address, and replies through its default route. A task of a named scope is
-   * therefore addressed on the network of that route instead of the ingress network.
+   * Returns the address of a backend task to which a published port forwards connections. For a
+   * tenant's task on this node, this is its address on the network of its default route instead of
+   * the ingress network. The reason is that a task on this node sees the client's real address, and
+   * therefore replies through its default route.
    */
   private static Ip entrance(Backend backend, NodeId node, State state) {
     Task task = backend.node().equals(node) ? state.task(backend.task()) : null;

@@ -12,10 +12,16 @@ import java.util.List;
  * endpoint gets several, which keeps the number of maps small and the shares nearly equal.
  */
 final class Slots {
-  /** The maximum number of slots per service. */
+  /**
+   * The maximum number of slots in the nftables load-balancing map of a service. Each slot leads to
+   * one endpoint.
+   */
   static final int MAX_COUNT = 1024;
 
-  /** The largest number of endpoints for which each endpoint gets exactly one slot. */
+  /**
+   * The largest number of endpoints for which each endpoint gets exactly one slot in the nftables
+   * load-balancing map.
+   */
   private static final int EXACT = 16;
 
   private static final int PER_ENDPOINT = 4;
@@ -23,9 +29,9 @@ final class Slots {
   private Slots() {}
 
   /**
-   * Returns the index of the endpoint for each slot, so that the endpoints get slots in proportion
-   * to their weights. The proportions are exact unless the weights add up to more than {@link
-   * #MAX_COUNT}.
+   * Returns the index of the endpoint for each slot of an nftables load-balancing map, so that the
+   * endpoints get slots in proportion to their weights. The proportions are exact unless the
+   * weights add up to more than {@link #MAX_COUNT}.
    */
   static List<Integer> weighted(List<Integer> weights) {
     long total = weights.stream().mapToLong(Integer::longValue).sum();

@@ -113,8 +113,9 @@ final class StaleFlows {
   }
 
   /**
-   * Returns the nft commands that record the removed endpoints and the newly served UDP ports when
-   * the host's table changes.
+   * Returns the nft commands that record which endpoints were removed and which UDP ports are newly
+   * served between two versions of the host's NAT table. The rules use these records to detect
+   * stale UDP flows.
    */
   static List<String> changesInHost(NatTable before, NatTable after) {
     Set<String> old = udpPorts(before);
@@ -138,11 +139,12 @@ final class StaleFlows {
   }
 
   /**
-   * Returns the nft commands that mark removed pairs of frontend and endpoint as gone, and unmark
-   * the pairs that have returned.
+   * Returns the nft commands that update the set of removed (frontend, endpoint) pairs, by which
+   * stale flows are detected. Pairs that are only in {@code before} are added to the set, and pairs
+   * that are only in {@code after} are deleted from it.
    *
-   * @param mayBeBack tests whether a new pair may have existed recently, and so may still be marked
-   *     as gone
+   * @param mayBeBack tests whether a new pair may have existed recently, and so may still be in the
+   *     set
    */
   private static List<String> changes(
       Family family, Set<String> before, Set<String> after, Predicate<String> mayBeBack) {

@@ -78,8 +78,8 @@ final class Steering {
   }
 
   /**
-   * Returns the nft expression that matches packets to the container ports to which programs of the
-   * host connect.
+   * Returns the nft expression that matches packets addressed to a container port that a program of
+   * the host uses, such as the Docker Engine's port proxy.
    */
   static String called(Family family) {
     return "meta l4proto { tcp, udp } " + family.word + " daddr . th dport @" + CALLED;

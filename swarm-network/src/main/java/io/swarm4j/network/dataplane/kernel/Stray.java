@@ -45,7 +45,8 @@ record Stray(String task, Link interfaceOfHost, Overlay overlay) {
   }
 
   /**
-   * Returns the {@code ip} commands that attach the interface to the right bridge in hairpin mode.
+   * Returns the {@code ip} commands that attach the host side of the task's veth pair to the bridge
+   * of its overlay network, and enable hairpin mode.
    */
   List<String> cure() {
     String set = "link set " + interfaceOfHost.name();

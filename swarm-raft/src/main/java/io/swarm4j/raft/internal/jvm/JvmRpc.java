@@ -155,7 +155,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
   @Override
   public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
-    // There is no connection to reestablish.
+    // Does nothing, because the in-process transport has no connection to reestablish.
   }
 
   /**

@@ -27,7 +27,9 @@ public final class DiskSpace {
     try {
       free = Files.getFileStore(directory).getUsableSpace();
     } catch (IOException unknown) {
-      return; // If the disk is full, the first write reports it.
+      // Skips the check if the free space is unknown. If the disk is full, the first write reports
+      // it.
+      return;
     }
     if (free < LEAST) {
       throw new UnavailableException(
@@ -46,7 +48,7 @@ public final class DiskSpace {
    * write its log.
    */
   public static UnavailableException lost(String manager, Path directory, Throwable cause) {
-    Throwable root = cause; // The root cause has the operating system's message.
+    Throwable root = cause; // Finds the root cause, because it has the operating system's message.
     while (root.getCause() != null) {
       root = root.getCause();
     }

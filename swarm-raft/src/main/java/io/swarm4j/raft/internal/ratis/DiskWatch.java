@@ -43,9 +43,10 @@ public final class DiskWatch implements AutoCloseable {
     boolean hasMoreThan(Written written);
 
     /**
-     * Returns the follower that has written the most entries, to take over as the leader. The
-     * result is empty unless this member is the leader, and the followers that have written more
-     * than {@code written} form a majority without it.
+     * Returns the follower that should take over from this leader because its disk has stalled,
+     * which is the follower that has written the most entries. The result is empty if this member
+     * is not the leader, or if the followers that have written more than {@code written} do not
+     * form a majority on their own.
      */
     Optional<String> successor(Written written);
   }

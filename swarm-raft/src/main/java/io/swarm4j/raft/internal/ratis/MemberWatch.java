@@ -25,7 +25,10 @@ public final class MemberWatch implements AutoCloseable {
   public interface Findings {
     void directoryDeleted();
 
-    /** Called when Ratis has closed a member that is still in its own Raft configuration. */
+    /**
+     * Called when Ratis has closed the local Raft member although the member is still listed in its
+     * own copy of the Raft configuration.
+     */
     void closedInGroup();
 
     /**

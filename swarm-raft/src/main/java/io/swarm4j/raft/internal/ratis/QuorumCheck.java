@@ -54,7 +54,8 @@ public final class QuorumCheck {
   public Round begin() {
     Round round = new Round();
     for (RaftPeer member : division.ratis().getRaftConf().getCurrentPeers()) {
-      var unused = round.termOf(member); // The round stores the future.
+      // Starts the query. Its future can be ignored here, because the round keeps it.
+      var unused = round.termOf(member);
     }
     return round;
   }
