@@ -409,9 +409,10 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Returns a random time that it takes to detect a failed leader. This is one to two seconds by
-   * default. With a configured failover time it is one to four election timeouts, which covers the
-   * worst case of Ratis.
+   * Returns a random duration that the followers need to detect a failed leader. This is one to two
+   * seconds by default. If the swarm has a configured failover time (the time within which work
+   * moves off a lost node), it is one to four election timeouts, which covers the worst case of
+   * Ratis.
    */
   private Duration patience() {
     FailoverTiming timing = FailoverTiming.of(settings.get());
@@ -421,9 +422,9 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Returns how long ago a majority last confirmed this log's leadership. With a configured
-   * failover time, half an election timeout is added, because a leader sends heartbeats only at
-   * that interval.
+   * Returns how long ago a majority last confirmed the manager of the given log as the leader. If
+   * the swarm has a configured failover time (the time within which work moves off a lost node),
+   * half an election timeout is added, because a leader sends heartbeats only at that interval.
    */
   Duration unconfirmedFor(SimulatedLog log) {
     if (log == leader && isHealthy()) {

@@ -51,8 +51,8 @@ final class SimulatedLog implements Log {
     final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
 
     /**
-     * The elapsed virtual time, in nanoseconds, at which a majority has the entry on disk. It is
-     * {@link Long#MAX_VALUE} while no majority can write the entry.
+     * The virtual time at which a majority has the entry on disk, in nanoseconds since the start of
+     * the simulation. It is {@link Long#MAX_VALUE} while no majority can write the entry.
      */
     long durableAt = Long.MAX_VALUE;
 

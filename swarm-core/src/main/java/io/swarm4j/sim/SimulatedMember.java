@@ -139,8 +139,9 @@ final class SimulatedMember implements Formation.Member {
   }
 
   /**
-   * Replaces the node id on the member's disk. This is needed when its swarm continues on the real
-   * engine, where its machine has a different node id.
+   * Replaces the node id on the cluster member's disk. This is needed when the simulation switches
+   * from its simplified model of cluster formation to the real manager code, where the member's
+   * machine has a different node id.
    */
   void identifyAs(NodeId id) {
     disk = new Disk(disk.phase(), disk.swarm(), id);

@@ -28,15 +28,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the managers of a simulated swarm as members of an application cluster that forms from a
- * configured list, and injects faults into them.
+ * Runs the managers of a simulated swarm as members of an application cluster, and injects faults
+ * into them. The members are copies of one application that form a swarm from a configured list of
+ * addresses.
  *
  * <p>All members start powered off, with empty disks. The class owns the members, their lost disks
- * and any empty copies, and runs on the simulation's single thread.
+ * and any duplicate members that a test starts with empty disks. It runs on the simulation's single
+ * thread.
  *
- * <p>A newly founded swarm is only a model ({@link FormingSwarm}). The first swarm that is
- * completely formed continues on the real engine, whose state then contains just the managers. A
- * second formed swarm is an invariant violation.
+ * <p>While a swarm is forming, it is only a simplified model ({@link FormingSwarm}). The first
+ * swarm that is completely formed switches to the real manager code, with a state that contains
+ * just the managers. A second formed swarm is an invariant violation.
  */
 final class SimulatedMembers {
   final MemberList list;
@@ -72,8 +74,9 @@ final class SimulatedMembers {
   }
 
   /**
-   * Returns the addresses to which a member's configured names resolve. For an empty copy, these
-   * are the addresses of the copies.
+   * Returns the addresses to which the DNS names in a cluster member's configuration resolve. A
+   * member that {@link #switchNames} started with an empty disk gets the addresses of the other
+   * such members.
    */
   List<String> addressesFor(SimulatedMember member) {
     return copies.contains(member)
@@ -107,11 +110,11 @@ final class SimulatedMembers {
   }
 
   /**
-   * Simulates switching the members' DNS names to new machines. Starts one copy with an empty disk
-   * for each member, and lets the names resolve to the copies for those copies only. Does nothing
-   * before the swarm is formed.
+   * Simulates pointing the cluster members' DNS names at new machines. For each member, a duplicate
+   * with an empty disk is started. The duplicates resolve the names to each other, while the
+   * original members still resolve them to the originals. Does nothing before the swarm is formed.
    *
-   * @param withClusterId whether the copies are configured with the id of the existing swarm
+   * @param withClusterId whether the duplicates are configured with the id of the existing swarm
    */
   void switchNames(boolean withClusterId) {
     if (formed == null) {
@@ -120,7 +123,8 @@ final class SimulatedMembers {
     for (int i = copies.size(); i < list.size(); i++) {
       String name = "copy" + (i + 1);
       SimulatedMachine old = List.copyOf(members.values()).get(i).machine;
-      // The copy never runs a manager or an agent, so it can share the old hardware and runtime.
+      // This duplicate member never runs a manager or an agent, so it can share the hardware and
+      // runtime of the original machine.
       SimulatedMachine machine =
           new SimulatedMachine(
               name, NodeRole.MANAGER, "10.253.0." + (i + 1), old.hardware, old.runtime);
@@ -136,8 +140,8 @@ final class SimulatedMembers {
   }
 
   /**
-   * Kills a member's process. A member that is still founding or joining would lose its disk, so it
-   * is spared if that would cost the cluster its quorum.
+   * Kills a cluster member's process. A member that is still creating or joining a swarm would be
+   * left with an empty disk, so it is not killed if that would cost the cluster its quorum.
    */
   void kill(String name, boolean silently) {
     SimulatedMember member = named(name);
@@ -332,10 +336,10 @@ final class SimulatedMembers {
   }
 
   /**
-   * Handles a join request on the leader.
+   * Handles, on the leader, the request of a cluster member ({@code claimant}) to join the swarm as
+   * a manager.
    *
-   * @return the disk contents with which the claimant joins, or a failure if the claimant must
-   *     retry
+   * @return the disk contents with which the member joins, or a failure if the member must retry
    */
   CompletionStage<Disk> admit(SimulatedMember leader, SimulatedMember claimant) {
     FormingSwarm swarm = leader.disk().swarm();
@@ -370,10 +374,10 @@ final class SimulatedMembers {
   }
 
   /**
-   * Makes an admitted member a voter.
+   * Makes a cluster member whose join request was accepted a voter of the Raft group.
    *
-   * @throws UnavailableException if the member cannot reach a leader, or its admission is no longer
-   *     valid
+   * @throws UnavailableException if the member cannot reach a leader, or its node is no longer
+   *     meant to be a manager
    */
   void addVoter(SimulatedMember member) {
     FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());

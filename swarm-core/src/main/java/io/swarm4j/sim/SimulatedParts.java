@@ -34,8 +34,9 @@ public interface SimulatedParts {
   default void bootstrap(Transaction tx, Ids ids) {}
 
   /**
-   * Returns whether the leader may store an object that a follower wrote based on an older state.
-   * If not, the follower runs its request again. The default is false.
+   * Returns whether the leader may store an object that a follower has forwarded, although the
+   * follower prepared the write on an older state. If not, the follower runs its request again. The
+   * default is false.
    *
    * @param newest the leader's state, in which the object is still as the follower read it
    * @param written the object that the follower wrote

@@ -140,9 +140,13 @@ final class SlotsAreNotShared implements Invariant {
   }
 
   /**
-   * Returns whether a task counts as occupying its slot. A successor that is still waiting to take
-   * over does not count. Neither does a task on a lost node, which may have a temporary
-   * replacement, nor a terminated task of a job, which leaves the slot free for another run.
+   * Returns whether a task counts as occupying its slot. These tasks do not count:
+   *
+   * <ul>
+   *   <li>a replacement that is still waiting to take over,
+   *   <li>a task on a lost node, which may have a temporary replacement,
+   *   <li>a terminated task of a job, which leaves the slot free for another run.
+   * </ul>
    */
   private static boolean lives(List<Task> slot, Task task) {
     return task.isDesiredAlive()
@@ -161,7 +165,7 @@ final class SlotsAreNotShared implements Invariant {
     Takeover takeover = free.takeover();
     boolean stopsFirst = takeover != null && !takeover.startsFirst();
     if (!stopsFirst && slot.stream().filter(Task::isDesiredAlive).count() > 1) {
-      return; // This is a start-first update, which checkSlot covers.
+      return; // Skips a start-first update, which checkSlot covers.
     }
     for (Task other : Takeovers.predecessors(slot, free)) {
       if (stopsFirst && !other.state().isTerminal() && !outOfReach.contains(other.id())) {

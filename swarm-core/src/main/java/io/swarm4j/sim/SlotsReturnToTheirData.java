@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a task which requires its volume is placed on the node where its slot left the data,
- * however long ago that was. The invariant keeps its own record of where tasks ran. It uses the
- * stored volumes only to learn when a volume is released.
+ * Checks that a task that must run where its volume is gets placed on the node where earlier tasks
+ * of its slot left the data, however long ago that was. The invariant keeps its own record of where
+ * tasks ran. It uses the stored volumes only to learn when a user has made the swarm forget a
+ * volume's location.
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The base class of the generators that add a scenario's random steps to a {@link Plan}. */
+/**
+ * The base class of the generators that add the random steps of a simulation scenario, such as user
+ * requests and faults, to a {@link Plan}.
+ */
 abstract class Story {
   final Plan plan;
   final Chance chance;

@@ -184,7 +184,10 @@ final class Supervision {
     return line.append(change.after() == null ? " deleted" : "").toString();
   }
 
-  /** Checks assignments that have arrived at a machine, just before its agent acts on them. */
+  /**
+   * Checks the task assignments that have arrived at a simulated machine for invariant violations,
+   * just before its agent acts on them.
+   */
   void arriving(SimulatedMachine machine, ToNode.Assignments message) {
     message.updates().stream()
         .map(assignment -> cluster.view().task(assignment.task().id()))
@@ -196,8 +199,8 @@ final class Supervision {
   }
 
   /**
-   * Checks the convergence of all services when an agent has opened its first session after a
-   * start.
+   * Checks the convergence invariants of all services. Called when a node's agent has opened its
+   * first session with the leader after a start.
    */
   void registered() {
     if (enabled && cluster.leader() != null) {
@@ -206,8 +209,9 @@ final class Supervision {
   }
 
   /**
-   * Records the start of a task in the trace. Checks that the task has not started before, and that
-   * no other task holds its fenced slot.
+   * Records the start of a task in the trace, and checks that the task has not started before. For
+   * a fenced service, whose tasks must never overlap, it also checks that no other task holds the
+   * lease of the same slot.
    */
   void starting(String machine, SimulatedContainer container) {
     TaskId task = container.task();
@@ -278,7 +282,10 @@ final class Supervision {
     afterStep();
   }
 
-  /** Records a violation and throws immediately, instead of at the end of the current step. */
+  /**
+   * Records an invariant violation and throws it immediately, instead of at the end of the current
+   * step of virtual time.
+   */
   void missed(String invariant, String text) {
     breach(invariant, text);
     afterStep();

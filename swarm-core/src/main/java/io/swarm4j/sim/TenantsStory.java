@@ -55,8 +55,8 @@ final class TenantsStory extends Story {
       plan.at(at, "check who waits", TenantsStory::checkWaits);
     }
     plan.at(at.plusSeconds(10), "lift the quotas", TenantsStory::liftQuotas);
-    // An earlier quota change may have waited for a leader and been applied after the quotas were
-    // lifted.
+    // Lifts the quotas a second time, because an earlier quota change may have waited for a leader
+    // and been applied after the first time.
     plan.at(at.plusSeconds(120), "lift the quotas again", TenantsStory::liftQuotas);
   }
 

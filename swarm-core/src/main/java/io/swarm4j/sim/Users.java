@@ -147,7 +147,10 @@ public final class Users {
         });
   }
 
-  /** Promotes the held release of a service. */
+  /**
+   * Promotes a service's held release, which is an update that is waiting for jobs, canary tasks or
+   * approval, so that it starts to replace tasks.
+   */
   static void promote(SimulatedCluster cluster, String name) {
     decide(cluster, "promote", name, ServiceWrites::promote);
   }
@@ -189,7 +192,10 @@ public final class Users {
         });
   }
 
-  /** Releases the volumes on a machine that no task uses. */
+  /**
+   * Releases the volumes on a machine that no task uses, which makes the swarm forget where their
+   * data is.
+   */
   static void releaseVolumes(SimulatedCluster cluster, String machine) {
     request(
         cluster,

@@ -39,8 +39,8 @@ record Vacancies(State state, Service service) {
   /** Returns whether some node certainly has room for a pending task. */
   boolean existFor(Task task) {
     NodeId bound = task.nodeId();
-    // For a task with local data, the data policy selects the node, even if the task already has
-    // one.
+    // Ignores the assigned node of a task with local data, because the service's data policy
+    // selects the node for such a task.
     boolean byData =
         LocalData.isKept(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
     SlotKey slot = bound == null || byData ? task.slot() : new SlotKey.OnNode(bound);

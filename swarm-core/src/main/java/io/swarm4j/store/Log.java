@@ -45,9 +45,10 @@ public interface Log extends AutoCloseable {
   int fullEntrySize(State head);
 
   /**
-   * Returns the time since this manager sent the latest message that a majority has acknowledged.
-   * No newer leader can have been elected before that message was sent. Returns zero if the leader
-   * of this log cannot be replaced without noticing. Does not block.
+   * Returns how long ago a majority last confirmed this manager as the leader. The time is measured
+   * from when the acknowledged message was sent, so no newer leader can have been elected before
+   * then. Returns zero if the leader of this log cannot be replaced without noticing. Does not
+   * block.
    */
   default Duration unconfirmedFor() {
     return Duration.ZERO;

@@ -38,9 +38,9 @@ final class Payloads {
   }
 
   /**
-   * Estimates the bytes that a change retains until the history compacts it. The result is the size
-   * of the content and text that the change adds or, if that is greater, a quarter of the size of a
-   * large object that the change keeps in memory.
+   * Estimates how many bytes a change keeps in memory until the change history encodes it
+   * compactly. Usually this is the size of the content and text that the change adds. If the change
+   * retains a large object, the estimate is at least a quarter of that object's size.
    */
   static long bytes(Change change) {
     long held = Footprint.of(change.before() == null ? change.after() : change.before());

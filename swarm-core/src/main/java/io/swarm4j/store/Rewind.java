@@ -107,8 +107,9 @@ public final class Rewind {
   }
 
   /**
-   * Returns the state at the current position in the history, labelled with the given revision. The
-   * result contains no secrets, configs, records or usage accounts.
+   * Returns the reconstructed state at the point to which this object has rewound the change
+   * history. The state gets the given revision, and contains no secrets, configs, records or usage
+   * accounts.
    */
   public View state(long revision) {
     return seen.alike(StoreTransaction.past(present.tables(), revision, past));

@@ -220,8 +220,8 @@ public interface State {
   }
 
   /**
-   * Returns the volumes in which the given slot of any service keeps its data under the given
-   * source name.
+   * Returns the volumes in which a slot keeps its data under the given volume name. The result
+   * covers the slots with this key in all services.
    *
    * @param source the volume name that the slot's tasks request; see {@link Volume.Claim#source}
    */

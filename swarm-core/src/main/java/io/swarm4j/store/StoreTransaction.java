@@ -210,14 +210,14 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   private Meta updated(Meta before) {
-    // This is the initial cluster object, which has never been written.
+    // Treats the initial cluster object, which has never been written, as a new object.
     if (before.version() == 0) {
       return newMeta;
     }
     if (lastMeta == null
         || !lastMeta.createdAt().equals(before.createdAt())
         || !lastMeta.scope().equals(before.scope())) {
-      // Objects that were created together share one Meta instance.
+      // Caches the new Meta, so that objects that were created together keep sharing one instance.
       lastMeta = new Meta(revision, before.createdAt(), now, before.scope());
     }
     return lastMeta;
@@ -449,7 +449,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
   public record Savepoint(
       View state, int journalSize, int requestCount, int payloadBytes, int authorCount) {
 
-    /** Creates a savepoint with no author attributions before it. */
+    /**
+     * Creates a savepoint for a transaction that has not yet attributed any writes to a user or
+     * client.
+     */
     public Savepoint(View state, int journalSize, int requestCount, int payloadBytes) {
       this(state, journalSize, requestCount, payloadBytes, 0);
     }

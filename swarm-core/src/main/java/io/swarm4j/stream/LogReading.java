@@ -410,8 +410,8 @@ final class LogReading implements LogSubscription {
 
   @Override
   public void request(long lines) {
-    // A receiver may request one line at a time from its callback. The running delivery pass then
-    // picks up the new demand.
+    // Only adds to the demand if the receiver calls from its own callback, for example to request
+    // one line at a time. The running delivery pass then picks up the new demand.
     if (loop.isCurrent() && delivering) {
       addDemand(lines);
       return;

@@ -171,7 +171,8 @@ public final class VirtualTime implements Time {
     while (!condition.getAsBoolean()) {
       Entry next = timers.peek();
       if (next == null || next.due > end) {
-        // A nested wait inside a task may already have advanced the clock beyond the limit.
+        // Never moves the clock backwards. A nested wait inside a task may already have advanced it
+        // beyond the limit.
         now = Math.max(now, end);
         return condition.getAsBoolean();
       }

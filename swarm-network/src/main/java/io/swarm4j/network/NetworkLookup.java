@@ -121,8 +121,8 @@ public final class NetworkLookup {
   public static @Nullable Network ofNode(Task task, ServiceSpec spec) {
     long given = task.attachments().stream().map(Attachment::network).distinct().count();
     if (given > (publishesIngress(spec) ? 1 : 0)) {
-      // The task has addresses on swarm networks, so its spec refers to those, whatever their names
-      // are.
+      // The task has addresses on swarm networks. Its spec therefore refers to those networks, even
+      // if one has the name of a built-in network.
       return null;
     }
     return spec.task().networks().stream()

@@ -143,7 +143,8 @@ final class DiskState {
     if (entry.getIndex() == 0) {
       firstTerm = entry.getTerm();
     }
-    // Entries of an earlier term can remain in the log after a later leader has sent a snapshot.
+    // Skips entries that the snapshot has superseded. Entries of an earlier term can remain in the
+    // log after a later leader has sent a snapshot.
     if (entry.getIndex() <= last.getIndex() || entry.getTerm() < last.getTerm()) {
       return;
     }

@@ -199,7 +199,8 @@ final class GroupMigration {
       for (String manager : ready.keySet()) {
         Path place = directory.resolve(manager);
         if (Files.exists(place)) {
-          setAside(place); // The directory is left from a manager that never started.
+          // Moves aside a directory that is left from a manager that never started.
+          setAside(place);
         }
         Files.move(next.resolve(manager), place);
       }

@@ -69,8 +69,8 @@ public final class JvmRaftLogs implements ReplicatedLogs {
                   .id(manager)
                   .group(group)
                   .directory(own)
-                  // Only a manager without a log uses this list. The others have stored their
-                  // founders.
+                  // Only a manager without a log uses this list of founding members. The other
+                  // managers have stored their own list.
                   .founders(managers)
                   .transport(new RaftTransport.InJvm(network))
                   .timing(RaftTiming.IN_PROCESS)

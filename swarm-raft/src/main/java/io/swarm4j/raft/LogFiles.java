@@ -280,7 +280,8 @@ record LogFiles(
       }
       next = Math.max(next, bounds[1] + 1);
     }
-    // A configuration without a term arrived with a snapshot, which may never have been installed.
+    // Checks that the log reaches the stored Raft configuration. A configuration without a term is
+    // exempt, because it arrived with a snapshot that may never have been installed.
     if (configuration != null && configuration.getTerm() > 0 && configuration.getIndex() >= next) {
       throw missingEntries(group, next, configuration.getIndex());
     }

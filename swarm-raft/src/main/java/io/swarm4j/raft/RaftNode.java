@@ -177,9 +177,9 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Registers the target of every known member with the transport, now and whenever the address
-   * book changes. The transport keeps the first target that it gets for a member, and the target
-   * registered here selects this member's own address book.
+   * Registers the gRPC target of every known member with the Ratis transport, now and whenever the
+   * address book changes. The transport keeps the first target that it gets for a member.
+   * Registering the targets here ensures that they resolve through this member's own address book.
    */
   private void introduce(AddressBook book, RaftPeer.Add transport) {
     Runnable add =
@@ -338,7 +338,7 @@ final class RaftNode implements AutoCloseable {
           "manager {} is transferring leadership to {}, because its own disk has stalled",
           options.id(),
           successor);
-      // DiskWatch calls this method again if the transfer fails.
+      // Ignores the result, because DiskWatch calls this method again if the transfer fails.
       var unused = transferLeadership(successor);
     }
 

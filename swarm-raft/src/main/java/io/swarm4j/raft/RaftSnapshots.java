@@ -64,20 +64,21 @@ final class RaftSnapshots implements AutoCloseable {
   private static final int SOONER = 512;
 
   /**
-   * Divisor of the last snapshot's size that gives the bytes of new entries needed for an early
-   * snapshot of a large state.
+   * For a large state, an early snapshot requires new log entries of at least the last snapshot's
+   * size divided by this number.
    */
   private static final int SOONER_THAN_SIZE = 16;
 
   /**
-   * Factor by which the duration of the last snapshot is multiplied to give the minimum interval
-   * before an early snapshot.
+   * An early snapshot is taken only after at least this many times the duration of the last
+   * snapshot has passed.
    */
   private static final int SHARE = 50;
 
   /**
-   * Divisor of the early snapshot threshold that gives the bytes of new entries needed for a
-   * snapshot at shutdown. Replaying more entries would take longer than writing the snapshot.
+   * A snapshot is taken at shutdown if the new log entries exceed the early snapshot threshold
+   * divided by this number. Replaying that many entries would take longer than writing the
+   * snapshot.
    */
   private static final int AT_THE_END = 8;
 

@@ -90,7 +90,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
     RaftServerConfigKeys.setStagingTimeout(properties, of(MAX_SILENCE_OF_A_NEWCOMER));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A leader that was paused, for example by garbage collection, continues unless it has been
+    // Lets a leader that was paused, for example by garbage collection, continue unless it has been
     // replaced.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_STANDSTILL));
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_STANDSTILL));

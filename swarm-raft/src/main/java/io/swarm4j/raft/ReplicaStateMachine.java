@@ -252,8 +252,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Stops waiting for missing data keys. Otherwise, closing the Ratis server would block on that
-   * wait.
+   * Stops waiting for encryption keys that this manager is missing. Otherwise, closing the Ratis
+   * server would block on that wait.
    */
   void stopWaiting() {
     stopped.countDown();
@@ -368,7 +368,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
       member.committed();
       updateLastAppliedTermIndex(term, index);
       synchronized (calls) {
-        replica.termBegan(term); // Every leader starts its term with a configuration entry.
+        // Reports the new term here, because every leader starts its term with a configuration
+        // entry.
+        replica.termBegan(term);
       }
     }
   }
@@ -379,7 +381,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
       RaftServer server = getServer().join();
       try {
         var info = server.getDivision(getGroupId()).getInfo();
-        // If leadership was lost in the meantime, notifyNotLeader has already been called.
+        // Checks that this member still leads. If leadership was lost in the meantime,
+        // notifyNotLeader has already been called.
         if (info.isLeader() && !halted) {
           leading = true;
           proposals.begin(info.getCurrentTerm());

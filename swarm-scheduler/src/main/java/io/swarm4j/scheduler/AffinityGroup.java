@@ -14,7 +14,10 @@ final class AffinityGroup {
   private final List<Presence> partners = new ArrayList<>();
   private final List<TaskGroup> groups = new ArrayList<>();
 
-  /** Creates a group that contains only the service being scheduled. */
+  /**
+   * Creates a group of services that must run near each other. Initially it contains only the
+   * service being scheduled.
+   */
   AffinityGroup(ClusterModel model, TaskGroup group, Presence own) {
     this.model = model;
     this.group = group;

@@ -38,7 +38,10 @@ final class Backlog implements ClusterModel.Listener {
    */
   final ArrayDeque<WaitingTasks> telling = new ArrayDeque<>();
 
-  /** The tasks whose preassigned node has yet to be confirmed. */
+  /**
+   * The tasks with a preassigned node for which the scheduler has yet to check that they fit on
+   * that node.
+   */
   final ArrayDeque<TaskId> bound = new ArrayDeque<>();
 
   private final Set<WaitingTasks> assessed = new LinkedHashSet<>();
@@ -46,7 +49,7 @@ final class Backlog implements ClusterModel.Listener {
   /** The unschedulable groups that may become placeable when any task frees capacity on a node. */
   private final Set<WaitingTasks> needRoom = new LinkedHashSet<>();
 
-  /** The tasks that their preassigned node has rejected, by node. */
+  /** The tasks that did not fit on their preassigned node, keyed by that node. */
   private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
 
   /**
@@ -77,9 +80,10 @@ final class Backlog implements ClusterModel.Listener {
   private @Nullable ClusterModel model;
 
   /**
-   * A task that its preassigned node has rejected and that has affinity or topology rules.
+   * A task with affinity or topology rules that did not fit on its preassigned node.
    *
-   * @param situation the value of {@link ClusterModel#situationOf} at the time of the rejection
+   * @param situation the fingerprint of the relevant tasks, nodes and rules ({@link
+   *     ClusterModel#situationOf}) at the time of the rejection
    * @param ticket a sequence number that preserves the order of the rejections
    */
   private record Held(TaskId task, long situation, long ticket) {}
@@ -232,8 +236,9 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Moves the rejected tasks of a group to {@code released} if the group's {@linkplain
-   * ClusterModel#situationOf situation} has changed since their rejection.
+   * Adds the tasks of a group that did not fit on their preassigned node to {@code released}, so
+   * that they are tried again. A task is added only if the {@linkplain ClusterModel#situationOf
+   * fingerprint} of the relevant tasks, nodes and rules has changed since it was rejected.
    */
   private void release(TaskGroup group, long situation, List<Held> released) {
     Map<TaskId, Held> tasks = held.get(group);
@@ -306,16 +311,16 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Moves the current group to the end of its queue, because the transaction became full before all
-   * its tasks were placed.
+   * Moves the task group that is being placed to the end of its queue. This is used when the
+   * transaction became full before all of the group's tasks were placed.
    */
   void postpone() {
     firstQueue().add(firstQueue().remove());
   }
 
   /**
-   * Removes the current group from its queue after a placement attempt. If some of its tasks could
-   * not be placed, records why each node rejects them.
+   * Removes the task group that is being placed from its queue, after a placement attempt. If some
+   * of its tasks could not be placed, records why each node rejects them.
    */
   void served() {
     WaitingTasks waiting = firstQueue().remove();

@@ -73,8 +73,9 @@ public final class BalancingMoves {
   }
 
   /**
-   * Checks whether a service has an update or rollback in progress, or a held release. The tasks of
-   * such a service are not rebalanced.
+   * Checks whether a service has an update or rollback in progress, including an update that is
+   * held while it waits for jobs, canary tasks or approval. The tasks of such a service are not
+   * rebalanced.
    */
   public static boolean isRollingOut(Service service) {
     UpdateStatus status = service.updateStatus();
@@ -191,8 +192,9 @@ public final class BalancingMoves {
   }
 
   /**
-   * Returns the number of the service's tasks on the nodes that share the values of {@code node}
-   * for this spread preference and all outer preferences.
+   * Returns the number of the service's tasks in the same branch of the spread preferences as
+   * {@code node}, such as the same rack of the same zone. A node is in that branch if it has the
+   * same value in {@code values} and in each array of {@code outer}.
    */
   private static int inBranch(TaskGroup group, List<int[]> outer, int[] values, int node) {
     IntCounts counts = group.service.counts;

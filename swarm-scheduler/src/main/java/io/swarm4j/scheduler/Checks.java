@@ -187,8 +187,8 @@ final class Checks {
   }
 
   /**
-   * Runs the custom filters and scorers on a node, and passes the check number of each rejection or
-   * failure to {@code refusal}.
+   * Runs the custom filters and scorers on a node. For each filter that rejects the node, and each
+   * filter or scorer that fails, it passes the identifying number to {@code refusal}.
    */
   void askExtensions(TaskGroup group, int slot, Node node, IntConsumer refusal) {
     for (int number : group.filters.numbers()) {

@@ -72,7 +72,10 @@ final class ClusterModel {
      */
     default void left(TaskGroup group) {}
 
-    /** Called when a task has a preassigned node that must be confirmed. */
+    /**
+     * Called when a task arrives with a preassigned node, so that the scheduler must check whether
+     * the task fits on that node.
+     */
     default void bound(Task task) {}
 
     /**
@@ -209,7 +212,7 @@ final class ClusterModel {
     int code = index.get(task.id());
     int had = SchedulingState.kind(code);
     if (now == had || (now != SchedulingState.NONE && now < had)) {
-      return; // The model already reflects this change.
+      return; // Ignores the change, because the model already reflects it.
     }
     TaskGroup group = groupOf(task, state);
     if (group == null) {
@@ -354,8 +357,8 @@ final class ClusterModel {
   }
 
   /**
-   * Undoes the last {@link #take}, which must not have been assigned to a task with {@link
-   * #settle}.
+   * Cancels the reservation of node capacity that the last call of {@link #take} made. The
+   * reservation must not have been given to a task with {@link #settle}.
    */
   void giveUp(TaskGroup group, int slot) {
     nodes.release(slot, group, chosen);
@@ -396,7 +399,7 @@ final class ClusterModel {
     if (group != null) {
       nodes.hold(slot, group, task.assigned());
       nodes.countUp(slot);
-      // Listeners are not notified, because the task never actually moved.
+      // Does not notify the listener, because the task never actually moved.
       group.service.countUp(slot);
     }
   }
@@ -422,8 +425,9 @@ final class ClusterModel {
   }
 
   /**
-   * Returns the group of a task, and creates the group if necessary. Returns null if the task's
-   * service or spec version no longer exists.
+   * Returns the group of all tasks with the same service and spec version as the given task, and
+   * creates the group if necessary. Returns null if the task's service or spec version no longer
+   * exists.
    */
   @Nullable TaskGroup groupOf(Task task, State state) {
     ServiceUsage usage = services.get(task.serviceId());

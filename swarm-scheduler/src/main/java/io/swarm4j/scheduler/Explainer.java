@@ -19,7 +19,7 @@ final class Explainer {
   private final Findings findings;
   private final List<Verdict> verdicts = new ArrayList<>();
 
-  /** The distinct combinations of findings for which at least one node was rejected. */
+  /** The distinct combinations of reasons for which at least one node was rejected. */
   private final List<Objections> objections = new ArrayList<>();
 
   private boolean placeable;
@@ -42,7 +42,9 @@ final class Explainer {
     }
     Explanation explanation = explainer.explanation(task, bound == null);
     if (SchedulingState.of(task) == SchedulingState.NONE) {
-      model.dropIfUnused(group); // The rules of a terminated task must not affect other tasks.
+      // Drops the task group again if it exists only for this explanation, so that the rules of a
+      // terminated task do not affect other tasks.
+      model.dropIfUnused(group);
     }
     return explanation;
   }

@@ -22,7 +22,7 @@ record Finding(int check, String text, int cost, Subject subject, String change)
    */
   static final String HOST = "\0";
 
-  /** Creates a finding for which no remedy is known. */
+  /** Creates a reason for rejecting a node for which no remedy is known. */
   static Finding hopeless(int check, String text) {
     return new Finding(check, text, NEVER, Subject.SPEC, "");
   }

@@ -44,18 +44,23 @@ final class Findings {
 
   private final Map<Long, Finding> memoryShortages = new HashMap<>();
 
-  /** The findings for violated rules, keyed by rule and then by {@link Rule#place}. */
+  /**
+   * The cached reasons for rejecting a node because it violates a placement rule, keyed by rule and
+   * then by {@link Rule#place}.
+   */
   private final Map<Rule, Map<Integer, Finding>> rules = new HashMap<>();
 
   /**
-   * All other findings, keyed by check number and then by the value that determines the finding's
-   * text.
+   * The cached reasons for rejecting a node that have no cache of their own. They are keyed by the
+   * number of the filter, and then by the value that determines the reason's text.
    */
   private final Map<Integer, Map<Object, Finding>> others = new HashMap<>();
 
   private final Objections none = Objections.none();
 
-  /** The findings collected so far for the node that is being evaluated. */
+  /**
+   * The reasons for rejection that have been collected so far for the node that is being evaluated.
+   */
   private Objections found = none;
 
   Findings(Checks checks, NodeTable nodes, TaskGroup group) {
@@ -66,8 +71,8 @@ final class Findings {
   }
 
   /**
-   * Returns all findings against a node, in the order in which they were checked. The node must
-   * exist.
+   * Returns all reasons why the node in the given {@link NodeTable} slot is rejected, in the order
+   * in which they were checked. The node must exist.
    */
   Objections of(int slot) {
     Node node = Objects.requireNonNull(nodes.nodeIn(slot));
@@ -133,10 +138,10 @@ final class Findings {
   }
 
   /**
-   * Adds a finding for the current node, and reuses the cached finding if there is one for the same
-   * check and cause.
+   * Adds a reason for rejecting the current node. A cached reason is reused if there is one for the
+   * same filter and cause.
    *
-   * @param cause distinguishes different findings of the same filter
+   * @param cause distinguishes different reasons of the same filter
    */
   private void add(int check, Object cause, Supplier<Finding> finding) {
     add(

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which nodes qualify for the tasks of an image, according to {@link ImageSupport}.
- * Unlike with other filters, the result for one node can depend on the other nodes, but only if the
- * nodes offer different images.
+ * Determines which nodes can run the tasks of an image, according to {@link ImageSupport}. Unlike
+ * with other scheduler filters, the result for one node can depend on the other nodes. That happens
+ * only if the nodes support different images.
  */
 final class ImageCensus {
   private static final Images ANY = new Images(List.of(), true);

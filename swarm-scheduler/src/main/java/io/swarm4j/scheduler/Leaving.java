@@ -25,8 +25,8 @@ final class Leaving {
   private Leaving() {}
 
   /**
-   * Returns the {@link NodeTable} slot of the node of each task that the waiting tasks will
-   * replace. Returns an empty array if the service limits its replicas per node.
+   * Returns the nodes, as {@link NodeTable} indexes, of the running tasks that the waiting tasks
+   * will replace. Returns an empty array if the service limits its replicas per node.
    */
   static int[] nodes(WaitingTasks waiting, State state, ClusterModel model) {
     if (waiting.group.mostPerNode > 0 || !takesOver(waiting, state)) {

@@ -66,8 +66,8 @@ final class LevelFill implements NodeSelector {
   }
 
   /**
-   * Resets this selector for a group, with only the first {@code count} entries of {@code slots} as
-   * candidates.
+   * Resets this selector to place the tasks of the given group. The candidate nodes are the first
+   * {@code count} entries of {@code slots}, which are {@link NodeTable} indexes.
    */
   LevelFill begin(TaskGroup newGroup, int[] slots, int count) {
     group = newGroup;

@@ -70,8 +70,8 @@ final class NodeOrder {
   }
 
   /**
-   * Compares two ranked nodes that belong to different cells of a {@link RuledFill}. The result is
-   * negative if the first node is better.
+   * Compares two ranked nodes that belong to different cells, which are the groups of equivalent
+   * nodes that {@link RuledFill} forms. The result is negative if the first node is better.
    *
    * @param wish the total weight of the soft rules that the first node's cell satisfies
    * @param otherWish the total weight of the soft rules that the second node's cell satisfies

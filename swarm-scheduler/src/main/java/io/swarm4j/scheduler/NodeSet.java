@@ -70,8 +70,8 @@ final class NodeSet {
     int users;
 
     /**
-     * Whether the set contained fewer than half of the nodes when it was last used. It then pays to
-     * restrict the candidates to this set first.
+     * Whether the set contained fewer than half of the nodes when it was last used. If so, the
+     * scheduler saves time by restricting its candidate nodes to this set first.
      */
     boolean isScarce;
 

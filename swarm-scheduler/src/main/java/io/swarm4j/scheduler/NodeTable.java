@@ -51,7 +51,10 @@ final class NodeTable {
   /** The number of tasks on each node that have not been ordered to stop, indexed by slot. */
   int[] tasks = new int[0];
 
-  /** The position of each node, indexed by slot, or -1 for a slot without a node. */
+  /**
+   * Maps each node's slot, which is its index in this table's arrays, to its position in the
+   * pseudo-random tie-breaking order. The value is -1 for a slot without a node.
+   */
   int[] positions = new int[0];
 
   /**
@@ -77,8 +80,8 @@ final class NodeTable {
   final ImageCensus images = new ImageCensus();
 
   /**
-   * A counter that increases whenever the node positions are reassigned, which invalidates all bit
-   * sets of nodes.
+   * A counter that increases whenever the tie-breaking order of the nodes is recomputed. All bit
+   * sets of nodes are indexed by position in that order, and so become invalid.
    */
   long deal;
 
@@ -202,8 +205,8 @@ final class NodeTable {
   }
 
   /**
-   * Releases a slot for reuse if its node was removed and no task holds resources on it. Returns
-   * whether the slot was released.
+   * Frees an index (slot) of this table for reuse if its node was removed and no task holds
+   * resources on that node. Returns whether the index was freed.
    */
   boolean freeIfUnused(int slot) {
     if (nodes[slot] != null || held[slot] > 0 || !slots.remove(ids[slot], slot)) {
@@ -310,7 +313,10 @@ final class NodeTable {
     return counts;
   }
 
-  /** Reassigns the positions of all nodes if a node was added or removed since the last call. */
+  /**
+   * Recomputes the pseudo-random tie-breaking order (the positions) of all nodes, if a node was
+   * added or removed since the last call.
+   */
   void arrange() {
     if (inPosition) {
       return;

@@ -20,8 +20,8 @@ final class Objections {
   private int nodes;
 
   /**
-   * The node with the alphabetically first host name among the nodes that were rejected with these
-   * findings.
+   * Among the nodes that were rejected for this list of reasons, the node with the alphabetically
+   * first host name.
    */
   private @Nullable Node first;
 
@@ -56,7 +56,7 @@ final class Objections {
     return findings;
   }
 
-  /** Returns the number of nodes that were rejected with exactly these findings. */
+  /** Returns the number of nodes that were rejected for exactly this list of reasons. */
   int nodes() {
     return nodes;
   }

@@ -96,8 +96,8 @@ final class Presence {
   }
 
   /**
-   * Returns the lowest task count among the attribute values in the bit set {@code among}, or 0 if
-   * the set is empty.
+   * Returns the service's lowest task count among the given values of the node attribute, such as a
+   * set of zones. The values are given as the bit set {@code among}. Returns 0 if the set is empty.
    */
   int least(long[] among) {
     int least = Integer.MAX_VALUE;

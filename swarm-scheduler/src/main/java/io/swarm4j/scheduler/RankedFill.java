@@ -32,7 +32,7 @@ final class RankedFill implements NodeSelector {
     this.root = new Branch(topology.isEmpty());
   }
 
-  /** Initializes the selector with all nodes as candidates. */
+  /** Initializes this node selector with all nodes as candidates for placement. */
   RankedFill begin() {
     long[] nature = group.nature.set.bits();
     for (int position = 0; position < nodes.slotAt.length; position++) {
@@ -75,8 +75,8 @@ final class RankedFill implements NodeSelector {
   }
 
   /**
-   * Adds the existing tasks of the service to the counts of their branches, including tasks on
-   * nodes that cannot take another task.
+   * Adds the service's existing tasks to the task counts of their spread branches, such as zones or
+   * racks. This includes tasks on nodes that cannot take another task.
    */
   private void countPresent() {
     IntCounts counts = group.service.counts;
@@ -100,8 +100,8 @@ final class RankedFill implements NodeSelector {
   }
 
   /**
-   * The nodes that share their values for the spread preferences down to this level. Branches are
-   * ordered by which should receive the next task.
+   * A branch in the tree of spread preferences, such as one zone or one rack within a zone, with
+   * its nodes. Branches are ordered so that the one that should receive the next task comes first.
    */
   private final class Branch implements Comparable<Branch> {
     private final boolean isLeaf;

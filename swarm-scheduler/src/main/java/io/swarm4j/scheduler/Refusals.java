@@ -23,8 +23,9 @@ final class Refusals {
   }
 
   /**
-   * Adds {@code by}, which is 1 or -1, to the count of a filter. Does nothing if the node passed or
-   * does not exist.
+   * Adds {@code by}, which is 1 or -1, to the number of nodes that the filter {@code check} has
+   * rejected. Does nothing if {@code check} says that the node passed all filters or does not
+   * exist.
    */
   void count(int check, int by) {
     if (check >= 0) {
@@ -33,8 +34,8 @@ final class Refusals {
   }
 
   /**
-   * Returns the counts as a structured reason, with the highest count first. Filters with equal
-   * counts are ordered by check number.
+   * Returns the number of nodes that each filter rejected as a structured reason, with the highest
+   * count first. Filters with equal counts are ordered by their filter number.
    */
   Reason.NoSuitableNode reason() {
     List<FilterVerdict> verdicts = new ArrayList<>();

@@ -14,8 +14,8 @@ final class Remedies {
   private static final int MAX_COUNT = 3;
 
   /**
-   * The cheapest remedy for each combination of rejecting filters, keyed by a bit mask of check
-   * numbers. Keeping one remedy for each combination makes the suggestions varied.
+   * The cheapest remedy for each combination of filters that reject a node, keyed by a bit mask of
+   * the filters' numbers. Keeping one remedy for each combination makes the suggestions varied.
    */
   private final Map<Long, Candidate> best = new HashMap<>();
 
@@ -40,7 +40,10 @@ final class Remedies {
     }
   }
 
-  /** Considers the remedy that resolves all the findings against one node. */
+  /**
+   * Derives the remedy that would remove all reasons for which a node was rejected, and adds it to
+   * the candidate remedies.
+   */
   void add(Objections objections) {
     int cost = 0;
     long kinds = 0;

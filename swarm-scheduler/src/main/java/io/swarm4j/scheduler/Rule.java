@@ -23,8 +23,8 @@ abstract class Rule {
   static final int URGENT = 1000;
 
   /**
-   * The number of the filter in {@link Checks} under which a violation of a required rule is
-   * reported.
+   * The number of the scheduler filter (see {@link Checks}) that is reported as the cause when this
+   * rule is required and rejects a node.
    */
   final int check;
 
@@ -66,7 +66,10 @@ abstract class Rule {
     throw new IllegalStateException("never refuses");
   }
 
-  /** Returns a cache key for {@link #finding}. Nodes with the same key have the same finding. */
+  /**
+   * Returns a cache key for the reason why this rule rejects a node. Nodes with the same key get
+   * the same result from {@link #finding}.
+   */
   int place(int slot) {
     throw new IllegalStateException("never refuses");
   }
@@ -198,8 +201,9 @@ abstract class Rule {
   }
 
   /**
-   * A soft rule that prefers locations where another service's tasks want to be near this service,
-   * but no task of this service is present.
+   * A soft placement rule that draws this service's tasks to the tasks of another service that has
+   * an affinity to it. It prefers locations that have a task of the other service, but no task of
+   * this service.
    */
   static final class Missed extends Rule {
     private final Presence waiting;

@@ -69,8 +69,8 @@ final class RuledFill implements NodeSelector {
   }
 
   /**
-   * Adds the existing tasks of the service to the counts of their branches, including tasks on
-   * nodes that cannot take another task.
+   * Adds the service's existing tasks to the task counts of their spread branches, such as zones or
+   * racks. This includes tasks on nodes that cannot take another task.
    */
   private void countPresent(List<int[]> attributes, Map<List<Integer>, Branch> branches) {
     IntCounts counts = group.service.counts;
@@ -138,8 +138,8 @@ final class RuledFill implements NodeSelector {
   }
 
   /**
-   * The task count of the nodes that share their values for the spread preferences down to one
-   * level.
+   * The number of the service's tasks in one branch of the tree of spread preferences, such as one
+   * zone or one rack within a zone.
    */
   private static final class Branch {
     private int tasks;

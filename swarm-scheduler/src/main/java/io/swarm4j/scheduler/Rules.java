@@ -61,8 +61,8 @@ final class Rules {
   }
 
   /**
-   * Returns a counter that changes whenever a task of an involved service is placed or ordered to
-   * stop.
+   * Returns a counter that changes whenever a task is placed or ordered to stop in any service on
+   * which these placement rules depend.
    */
   long moves() {
     long moves = 0;
@@ -72,7 +72,10 @@ final class Rules {
     return moves;
   }
 
-  /** Returns the node attributes by which the shared rules group nodes. */
+  /**
+   * Returns the node attributes, such as the zone, that are used by the rules that apply to whole
+   * groups of nodes.
+   */
   Set<Topology> cells() {
     Set<Topology> cells = new LinkedHashSet<>();
     sharedMusts.forEach(rule -> cells.add(rule.topology()));
@@ -81,16 +84,17 @@ final class Rules {
   }
 
   /**
-   * Checks whether a node satisfies all required rules whose result no placement on another node
-   * can change.
+   * Checks whether a node satisfies all required placement rules that concern only that node.
+   * Placing a task on another node cannot change the result of these rules.
    */
   boolean allowNode(int slot) {
     return allow(musts, slot);
   }
 
   /**
-   * Checks whether a node satisfies all required {@linkplain Rule#isShared shared} rules. The
-   * result also holds for all nodes with the same attribute values.
+   * Checks whether a node satisfies all required placement rules that apply to a whole group of
+   * nodes ({@linkplain Rule#isShared shared} rules). The result also holds for all nodes with the
+   * same attribute values.
    */
   boolean allowCell(int slot) {
     return allow(sharedMusts, slot);
@@ -114,8 +118,8 @@ final class Rules {
   }
 
   /**
-   * Returns the total weight of the soft {@linkplain Rule#isShared shared} rules that a node
-   * satisfies.
+   * Returns the total weight of the soft placement rules that a node satisfies, counting only the
+   * rules that apply to a whole group of nodes ({@linkplain Rule#isShared shared} rules).
    */
   int wishesForCell(int slot) {
     return sum(sharedWishes, slot);

@@ -204,8 +204,8 @@ final class SchedulingTurns {
   }
 
   /**
-   * Reserves room on the node that has the volume data of a task's slot, and returns that node's
-   * {@link NodeTable} slot. Returns -1 if there is no such node, or a filter rejects it.
+   * Reserves room for a task on the node that has its volume data, and returns that node's index in
+   * the {@link NodeTable}. Returns -1 if there is no such node, or a filter rejects it.
    */
   private int takeHome(TaskGroup group, Task task, Transaction tx) {
     NodeId home = VolumeHomes.home(tx, task);

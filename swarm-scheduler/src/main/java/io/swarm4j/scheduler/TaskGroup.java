@@ -82,8 +82,9 @@ final class TaskGroup {
   @Nullable Rules rules;
 
   /**
-   * A counter that invalidates {@link #rules}. It increases when a rule that affects this group, or
-   * a service that such a rule refers to, is added or removed.
+   * A counter that invalidates the cached placement {@link #rules}. It increases when a rule that
+   * affects this group is added or removed, and when a service that such a rule refers to is added
+   * or removed.
    */
   long rulesEdition;
 

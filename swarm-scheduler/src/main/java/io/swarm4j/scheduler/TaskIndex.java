@@ -30,7 +30,10 @@ final class TaskIndex {
     }
   }
 
-  /** Sets the code of a task. A code of 0 removes the task's entry. */
+  /**
+   * Sets the integer that encodes a task's scheduling state and node. A code of 0 removes the
+   * task's entry.
+   */
   void set(TaskId id, int code) {
     int mask = ids.length - 1;
     for (int at = home(id, mask); ; at = at + 1 & mask) {

@@ -35,7 +35,10 @@ final class Topology {
     return attribute.isNode();
   }
 
-  /** Returns the current value number of each node, indexed by {@link NodeTable} slot. */
+  /**
+   * Returns an array with the number that identifies each node's attribute value, such as its zone.
+   * The array is indexed by {@link NodeTable} slot.
+   */
   int[] values() {
     Journal changes = table.natureChanges;
     if (seen < 0 || !changes.keeps(seen)) {
@@ -51,7 +54,10 @@ final class Topology {
     return values;
   }
 
-  /** Returns the exclusive upper bound of the value numbers. */
+  /**
+   * Returns the exclusive upper bound of the numbers that identify the distinct values of this node
+   * attribute.
+   */
   int valueCount() {
     return attribute.isNode() ? table.slotCount() : numbers.size();
   }

@@ -141,8 +141,8 @@ final class WaitingTasks {
   }
 
   /**
-   * Removes the first task from the queue without placing it. {@link #left} accounts for that task
-   * separately.
+   * Removes the first task from the queue without placing it. This does not change the number of
+   * waiting tasks, which {@link #left} updates separately.
    */
   void skip() {
     ids[head++] = null;
@@ -214,8 +214,8 @@ final class WaitingTasks {
   }
 
   /**
-   * Caches the new filter results of the candidate nodes after they have taken all the tasks that
-   * they can, and clears the list of candidates.
+   * Runs the filters again on the candidate nodes, after placement has filled them with as many
+   * tasks as fit. Caches the results, and clears the list of candidates.
    */
   void close(Checks checks) {
     int tried = openCount;
@@ -228,8 +228,9 @@ final class WaitingTasks {
   }
 
   /**
-   * Clears the list of candidate nodes. A node can pass here although placement just failed, if a
-   * filter gives inconsistent results. Such a node is evaluated again when it changes.
+   * Clears the list of candidate nodes. The list may not be empty although placement has just
+   * failed, if a filter gives inconsistent results. A node that remains in the list is evaluated
+   * again only when it changes.
    */
   private void forgetOpen() {
     for (int i = 0; i < openCount; i++) {

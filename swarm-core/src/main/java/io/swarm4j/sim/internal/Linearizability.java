@@ -16,11 +16,14 @@ import java.util.Optional;
  * sequential order of the calls respects real time and satisfies the {@link Register
  * specification}.
  *
- * <p>The algorithm advances from one returning call to the next, and keeps every configuration that
- * is still possible. A call takes effect as late as possible, namely when it or another call
- * returns. A call with an unknown outcome never returns, and may take effect once at any of these
- * moments. If two configurations differ only in that one has used additional unknown calls, that
- * one is dropped.
+ * <p>The algorithm visits the calls in the order in which they returned. It keeps all
+ * configurations that are still possible, where a configuration is a state of the register together
+ * with the calls that have taken effect.
+ *
+ * <p>A call takes effect as late as possible, namely when it or another call returns. A call with
+ * an unknown outcome never returns, and may take effect once at any of these moments. A
+ * configuration is dropped if another one is the same except that it needs only a subset of its
+ * unknown calls.
  */
 final class Linearizability {
   private static final int CALLS_SHOWN = 12;
@@ -60,7 +63,8 @@ final class Linearizability {
   private record Position(Register state, BitSet early) {}
 
   /**
-   * A possible position together with the unknown calls that were needed to reach it.
+   * A candidate state of the linearizability search. It consists of a possible state of the
+   * register, and the calls with an unknown outcome that were needed to reach that state.
    *
    * @param used the calls with an unknown outcome that have taken effect
    */
@@ -155,8 +159,9 @@ final class Linearizability {
   }
 
   /**
-   * A set of configurations without redundant members. A configuration is redundant if another one
-   * reaches the same position with a subset of its unknown calls.
+   * The set of candidate states (configurations) of the linearizability search, without redundant
+   * ones. A candidate is redundant if another one reaches the same register state with a subset of
+   * its calls whose outcome is unknown.
    */
   private static final class Frontier {
     private final Map<Position, List<BitSet>> used = new HashMap<>();

@@ -13,12 +13,12 @@ import java.util.List;
  */
 public record Operation(Kind kind, String name, Type type, int value, Result seen) {
   /**
-   * The number of distinct values that a register can hold. A register that consists of two objects
-   * stores one bit in each.
+   * The number of distinct values that a register (the object under test) can hold. A register that
+   * consists of two objects stores one bit in each.
    */
   public static final int VALUES = 4;
 
-  /** The value of a register that does not exist. */
+  /** The value that stands for a register (the object under test) that does not exist. */
   public static final int ABSENT = -1;
 
   /**
@@ -58,7 +58,7 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
    */
   public enum Type {
     READ,
-    /** Writes the value, and creates the register if it does not exist. */
+    /** Writes the value, and creates the register (the object under test) if it does not exist. */
     PUT,
     /**
      * Creates the register (the swarm object that the linearizability test reads and writes). The
@@ -66,13 +66,13 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
      */
     CREATE,
     /**
-     * Writes the value, and is rejected if the register does not exist. In a register of two
-     * objects it writes only the low bit.
+     * Writes the value, and is rejected if the register (the object under test) does not exist. If
+     * the register consists of two objects, only the low bit of the value is written.
      */
     SET,
     /**
      * Adds one to the value, modulo {@link Operation#VALUES}, which reveals a call that takes
-     * effect twice. It is rejected if the register does not exist.
+     * effect twice. The call is rejected if the register (the object under test) does not exist.
      */
     INCREMENT,
     COMPARE_AND_SET,

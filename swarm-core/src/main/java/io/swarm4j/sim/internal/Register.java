@@ -9,12 +9,13 @@ import io.swarm4j.sim.internal.Operation.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of a register, with the sequential specification that determines the next state.
- * Versions never decrease, and a change of the value increases the version.
+ * One state of a register (the object under test) in the linearizability check. Its methods are the
+ * sequential specification, which determines the state after each call. Versions never decrease,
+ * and a change of the value increases the version.
  *
  * @param version the highest version that a client has seen
- * @param writtenSince whether the register has changed since then, so that its actual version is
- *     higher
+ * @param writtenSince whether the register has changed since a client saw that version, so that its
+ *     actual version is higher
  */
 record Register(int value, long version, boolean writtenSince) {
   static Register initial(Kind kind) {
@@ -22,7 +23,8 @@ record Register(int value, long version, boolean writtenSince) {
   }
 
   /**
-   * Returns the state after a call, or null if the call cannot have the given result in this state.
+   * Returns the register's state after a call, or null if the call cannot have the given result in
+   * this state.
    */
   @Nullable Register after(Operation call, Result result) {
     if (result.status() == Status.REFUSED) {
@@ -32,7 +34,8 @@ record Register(int value, long version, boolean writtenSince) {
       return null;
     }
     int next = next(call);
-    // Only clients write records, and each such write creates a new version.
+    // For a record, every write counts as a new version, even if the value is unchanged. Only
+    // clients write records.
     boolean ofRecord = call.kind() == Kind.RECORD;
     boolean written = writtenSince || next != value || (ofRecord && call.type() != Type.READ);
     if (result.status() == Status.VALUE && result.value() != next) {
@@ -65,7 +68,8 @@ record Register(int value, long version, boolean writtenSince) {
       case SET, INCREMENT -> value != ABSENT;
       case COMPARE_AND_SET ->
           value == call.seen().value() && call.seen().version() >= version + (writtenSince ? 1 : 0);
-      // The removal of a stack or scope can be repeated while it is in progress.
+      // Removing a stack or scope may succeed again, because the removal can be repeated while it
+      // is in progress.
       case REMOVE -> value != ABSENT || call.kind() != Kind.SERVICE;
     };
   }

@@ -6,7 +6,10 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CompletionStage;
 
-/** Performs the calls of a {@link Workload} through the API of one manager. */
+/**
+ * Performs the reads and writes of a linearizability test ({@link Workload}) through the API of one
+ * manager.
+ */
 public interface RegisterClient extends AutoCloseable {
   /**
    * Creates the clients of the linearizability test. The clients use the public API, which the core

@@ -62,8 +62,8 @@ abstract class Component {
   }
 
   /**
-   * Returns whether the component's type contains anything that a later feature level introduced.
-   * See {@link ValueCodec#hasNewer}.
+   * Returns whether the record component's type contains anything that was added to the stored
+   * format after the first feature level. See {@link ValueCodec#hasNewer}.
    */
   boolean hasNewer(Set<ValueCodec> seen) {
     return false;

@@ -138,7 +138,8 @@ public final class DurableLog implements Log {
    */
   public static void move(Path directory, Path target) {
     try (Stream<Path> files = Files.list(directory)) {
-      // Such a log was never read, so its state has not been carried over to another log.
+      // Rejects a log whose file names have non-ASCII digits. Such a log was never read, so its
+      // state has not been carried over to another log.
       if (LocalizedNames.areIn(directory)) {
         throw new CorruptDataException(
             directory
@@ -354,8 +355,8 @@ public final class DurableLog implements Log {
     }
 
     /**
-     * Deletes the keys that are older than any key used for decryption so far. Call this only after
-     * the whole log has been read.
+     * Deletes the encryption keys that are older than every key that has been used for decryption
+     * so far. Call this only after the whole log has been read.
      */
     void forgetWhatIsNotNeeded() {
       vault.store(vault.ring().from(seal.oldestOpened()));

@@ -152,8 +152,8 @@ final class NioDisk implements Disk {
     public void force(boolean metadata) throws IOException {
       channel.force(metadata);
       Path lock = directory.resolve(DirectoryLock.LOCK);
-      // A missing lock file means that the directory was deleted. The operating system would keep
-      // accepting writes to the deleted files.
+      // Fails if the lock file is missing, because the directory has then been deleted. The
+      // operating system would keep accepting writes to the deleted files.
       if (!Files.exists(lock)) {
         throw new NoSuchFileException(
             directory.toString(), null, "its files were deleted while they were in use");

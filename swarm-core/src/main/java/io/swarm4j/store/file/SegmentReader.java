@@ -196,10 +196,10 @@ final class SegmentReader {
     /** Only zeros follow the last record, so the log was not closed cleanly. */
     ZEROS,
 
-    /** The end marker of a cleanly closed log follows. */
+    /** The last record is followed by the end marker of a cleanly closed log. */
     CLOSED,
 
-    /** The remains of an interrupted write follow. */
+    /** The last record is followed by the remains of an interrupted write. */
     TORN
   }
 }

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * newest part with the previous version.
  *
  * <p>The newest commits are kept as plain changes, which is cheap but keeps the old objects in
- * memory. They are later packed into bytes in batches. Full batches also stay unpacked as far as
- * the size limit allows, so that another thread can {@linkplain #packBatches pack} them after a
- * burst of changes.
+ * memory. They are collected in batches, which are later packed, that is, encoded compactly into
+ * bytes. Packing is deferred as far as the size limit allows, so that another thread can
+ * {@linkplain #packBatches pack} the full batches after a burst of changes.
  */
 public final class Chronicle {
   private static final Logger LOG = LoggerFactory.getLogger(Chronicle.class);
@@ -30,19 +30,25 @@ public final class Chronicle {
   public static final Chronicle EMPTY =
       new Chronicle(List.of(), List.of(), null, Long.MAX_VALUE, Instant.MAX);
 
-  /** Weight at which a batch is full, measured in task changes. */
+  /**
+   * The estimated size at which a batch of commits is full, in units of the space that one task
+   * update takes.
+   */
   private static final int FULL = 4096;
 
-  /** Minimum weight at which a batch counts as full, however small the history's size limit is. */
+  /**
+   * The minimum size of a full batch of commits, however small the history's size limit is. The
+   * unit is the space that one task update takes.
+   */
   private static final int LEAST = 64;
 
   /**
-   * Bytes of the history's size limit per change in the open batch. This limits the open batch to a
-   * sixteenth of the history.
+   * The newest batch of commits may hold one change for this many bytes of the history's size
+   * limit. This limits the batch to a sixteenth of the history.
    */
   private static final int SIZE_PER_CHANGE = 512;
 
-  /** Approximate size of one packed task change, in bytes. */
+  /** The approximate size of one task change in the compactly encoded history, in bytes. */
   static final int BYTES_PER_CHANGE = 32;
 
   /**
@@ -59,8 +65,8 @@ public final class Chronicle {
   private static final int MAX_IN_BATCHES = 80_000;
 
   /**
-   * Time after which the next commit packs a full batch. Until a batch is packed, its size is only
-   * an estimate.
+   * How long a completed batch of commits may wait to be packed (encoded compactly) before the next
+   * commit packs it. Until a batch is packed, its size is only an estimate.
    */
   private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
 
@@ -70,8 +76,11 @@ public final class Chronicle {
    */
   private static final int TIME_PARTS = 16;
 
-  private final List<PackedSteps> packed; // The packed commits, oldest first.
-  private final List<FullBatch> batches; // The full batches that follow the packed commits.
+  // The commits that are already encoded compactly, oldest first.
+  private final List<PackedSteps> packed;
+  // The completed batches of commits that are not yet encoded compactly. They are newer than the
+  // packed commits.
+  private final List<FullBatch> batches;
   private final @Nullable Recent recent; // The open batch, with the newest commits.
   private final long since;
   private final Instant sinceTime;
@@ -188,8 +197,8 @@ public final class Chronicle {
   }
 
   /**
-   * Returns a task that packs the batches that the next few commits would otherwise have to pack,
-   * or null if there are none.
+   * Returns a job that packs (encodes compactly) the batches of commits that are due soon, so that
+   * the next few commits do not have to. Returns null if there are no such batches.
    *
    * @param size the maximum size of the history, in bytes
    */

@@ -59,8 +59,8 @@ final class HiddenValues {
   }
 
   /**
-   * Replaces the sensitive values with placeholders in spec versions that the service {@code of} is
-   * about to drop.
+   * Returns the spec versions that are about to be dropped from the service {@code of}, with their
+   * sensitive values replaced by placeholders.
    */
   static List<SpecRevision> hide(List<SpecRevision> dropped, Service of) {
     if (dropped.isEmpty()) {

@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The changes of one commit that the history retains until they are packed.
+ * The changes of one commit that the change history keeps in memory until it encodes them
+ * compactly.
  *
  * @param changes all changes that are {@linkplain Undo#isOfNote relevant to the history}, and
  *     possibly other task changes; empty if no change is relevant
- * @param weight the estimated size of the changes, measured in task changes
+ * @param weight the estimated size of the changes, in units of the space that one task update takes
  */
 public record Noted(List<Change> changes, int weight) {
   private static final Noted NOTHING = new Noted(List.of(), 0);
 
-  /** Minimum weight of a change of a service, node or volume, measured in task changes. */
+  /**
+   * The minimum estimated size of a change of a service, node or volume in the change history, as a
+   * multiple of the size of a task update.
+   */
   private static final int WEIGHT_OF_OTHERS = 16;
 
   /**
@@ -42,8 +46,9 @@ public record Noted(List<Change> changes, int weight) {
   }
 
   /**
-   * Weighs a commit that changes only tasks, as large commits usually do. To avoid examining every
-   * change, this keeps all of them and assumes that they weigh as much as the last change.
+   * Estimates the size in the change history of a commit that changes only tasks, as large commits
+   * usually do. To avoid examining every change, this method keeps all of them and assumes that
+   * each is as large as the last one.
    */
   public static Noted ofTasks(List<Change> all) {
     return all.stream().anyMatch(Undo::isOfNote)

@@ -21,7 +21,8 @@ final class PackedSteps {
   private final long revision;
   private final Instant at;
   private final int bytes;
-  private volatile @Nullable Steps steps; // Null once the steps have been encoded.
+  // The commits in decoded form, or null once they have been encoded.
+  private volatile @Nullable Steps steps;
   private volatile @Nullable Chunk stored;
 
   private PackedSteps(

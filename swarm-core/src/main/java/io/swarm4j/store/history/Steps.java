@@ -12,12 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of a run of consecutive commits, called steps. Tasks that went through the same
- * transition are grouped across all steps, which minimizes both the size and the encoding time.
+ * The stored form of a run of consecutive commits in the change history. Each commit is called a
+ * step. Tasks that changed in the same way are grouped across all steps, which minimizes both the
+ * size and the encoding time.
  *
  * @param heads the revision and time of each step, oldest first
- * @param tasks the task changes, grouped by transition
- * @param others the authors and non-task changes of the steps that have any
+ * @param tasks the task changes, grouped by the kind of change
+ * @param others the authors and the changes of objects other than tasks, for the steps that have
+ *     any
  */
 @SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared.
 record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
@@ -156,7 +158,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     private int step;
     private int count;
 
-    /** Creates a group with an initial capacity for the given number of tasks. */
+    /**
+     * Creates a group of tasks that changed in the same way, with an initial capacity for the given
+     * number of tasks.
+     */
     Group(U undo, int tasks) {
       this.undo = undo;
       this.own = new Packed(tasks * undo.length());
@@ -166,7 +171,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
       return count == 0 && counts.isEmpty();
     }
 
-    /** Counts one more task for the given step, and returns the buffer for that task's data. */
+    /**
+     * Counts one more task of this group for the commit with the index {@code ofStep}, and returns
+     * the buffer to which that task's undo data must be appended.
+     */
     Packed next(int ofStep) {
       if (ofStep != step) {
         endStep();

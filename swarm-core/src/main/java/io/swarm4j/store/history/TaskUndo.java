@@ -101,8 +101,9 @@ sealed interface TaskUndo {
     }
 
     /**
-     * Returns whether the task matches this group's template. This is a faster way to compare the
-     * group with the result of {@link #of}.
+     * Returns whether a deleted task has the same common fields as this group's template task, and
+     * so belongs to the group. This is faster than comparing the group with the result of {@link
+     * #of}.
      */
     @SuppressWarnings("ReferenceEquality") // Identity only checks that both are null.
     boolean isLike(Task task) {

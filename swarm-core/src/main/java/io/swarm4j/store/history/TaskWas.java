@@ -43,7 +43,8 @@ record TaskWas(
     return was.state() != is.state()
         || before.desiredState() != after.desiredState()
         || !Objects.equals(before.nodeId(), after.nodeId())
-        // While a task waits to become healthy, its error text changes with its output.
+        // Ignores a change of the error text while the task waits to become healthy, because that
+        // text then changes with the task's output.
         || (!was.err().equals(is.err()) && !(is.reason() instanceof Reason.AwaitingHealth))
         || !Objects.equals(was.reason(), is.reason());
   }

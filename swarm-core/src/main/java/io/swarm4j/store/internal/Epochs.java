@@ -34,7 +34,11 @@ public final class Epochs {
    */
   private static final long SKIP_WITHOUT_CLOCK = 5_000_000_000L;
 
-  /** The revision at which an epoch would have begun at the start of 2026, before any release. */
+  /**
+   * The start of 2026 in microseconds since 1970, from which job run numbers are counted after a
+   * restore. No version of Swarm4J is older, so a revision that a restore derives from the clock is
+   * higher.
+   */
   private static final long ORIGIN_OF_RUNS = 1_767_225_600_000_000L;
 
   private static final long MICROS_PER_SECOND = 1_000_000;
@@ -42,11 +46,13 @@ public final class Epochs {
   private Epochs() {}
 
   /**
-   * Returns the lowest number for a new run of a called worker in the epoch of {@code revision}.
+   * Returns the lowest number that a new run may get for a job that the application declares in
+   * code and calls on request. After a restore, this keeps new runs from reusing the numbers of
+   * runs that were lost. Before the first restore the result is 0.
    *
-   * <p>A run number is an {@code int}, so it skips to the seconds since 2026 and not to
-   * microseconds. That is above the numbers of the lost changes unless a job has had more than one
-   * run for each second since the previous restore. Before the first restore the result is 0.
+   * <p>A restore makes the revision jump to a timestamp in microseconds. A run number is only an
+   * {@code int}, so it jumps to the corresponding number of seconds since 2026. That is above the
+   * lost run numbers unless a job has had more than one run per second since the previous restore.
    */
   public static int lowestRunNumber(long revision) {
     long seconds = (revision - ORIGIN_OF_RUNS) / MICROS_PER_SECOND;
@@ -81,8 +87,9 @@ public final class Epochs {
   }
 
   /**
-   * Returns whether the task may still be started. Such a task needs a new fencing token, because
-   * its successors in the lost changes may have had higher tokens.
+   * Returns whether the task is meant to run but has not started yet. After a restore, such a task
+   * needs a new fencing token, because the lost changes may have contained replacements with higher
+   * tokens.
    */
   private static boolean mayStillStart(Task task) {
     return task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING);

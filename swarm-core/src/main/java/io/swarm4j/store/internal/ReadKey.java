@@ -92,7 +92,10 @@ public record ReadKey(
     return ReadSet.access().list(state, StoredKind.valueOf(kind));
   }
 
-  /** Returns a hash of the ids and versions in the answer. It is the same on every manager. */
+  /**
+   * Runs the query, and returns a hash of the ids and versions of the objects that it finds. For
+   * the same state, the hash is the same on every manager.
+   */
   public long digestIn(StoreTransaction whole) {
     long digest = 0;
     for (Object each : answerIn(whole)) {

@@ -36,14 +36,18 @@ public final class ReadSet {
     View recording(View view, ReadSet reads);
 
     /**
-     * Makes {@code tx} record into {@code reads}, or stop if that is null. Returns the former set.
+     * Makes {@code tx} record its queries in {@code reads}, or stop recording if {@code reads} is
+     * null. Returns the previous read set of the transaction.
      */
     @Nullable ReadSet swap(Transaction tx, @Nullable ReadSet reads);
 
     List<StoreObject> list(State state, StoredKind kind);
   }
 
-  /** Called once by the store, before the first view exists. */
+  /**
+   * Registers the store's implementation of {@link Access}. The store calls this method once,
+   * before the first view exists.
+   */
   public static void grant(Access toStore) {
     access = toStore;
   }
@@ -52,7 +56,10 @@ public final class ReadSet {
     return Objects.requireNonNull(access, "no state exists yet");
   }
 
-  /** Returns a view of the same state with all scopes that adds its queries to this set. */
+  /**
+   * Returns a view that records its queries in this read set. The view has the same state as the
+   * given view, and shows the objects of all scopes.
+   */
   public View recording(View view) {
     return access().recording(view, this);
   }
@@ -70,7 +77,10 @@ public final class ReadSet {
     return with(tx, null, reader);
   }
 
-  /** Runs {@code check} without recording. Only for a check that the leader repeats by itself. */
+  /**
+   * Runs {@code check} without adding its queries to the transaction's read set, so that they are
+   * not checked for conflicts. Use this only for a check that the leader repeats anyway.
+   */
   public static void unrecorded(Transaction tx, Runnable check) {
     with(
         tx,
@@ -82,7 +92,8 @@ public final class ReadSet {
   }
 
   /**
-   * Adds queries that were made elsewhere for a request to the set of {@code tx}, if it has one.
+   * Adds queries to the read set of {@code tx}, so that they are checked for conflicts although the
+   * request made them outside that transaction. Does nothing if the transaction has no read set.
    */
   public static void addTo(Transaction tx, List<ReadKey> keys) {
     ReadSet reads = access().swap(tx, null);

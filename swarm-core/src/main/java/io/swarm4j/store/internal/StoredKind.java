@@ -74,13 +74,17 @@ public enum StoredKind {
   USAGE(UsageAccountId.class, UsageAccount.class, Conflict.NONE);
 
   /**
-   * Defines which concurrent changes of objects of a kind make a write forwarded by a follower
-   * stale, even if that write does not touch the changed object.
+   * Defines which concurrent changes of a kind of object conflict with a write that a follower has
+   * forwarded to the leader. Such a change makes the write stale, even if the write does not touch
+   * the changed object.
    */
   public enum Conflict {
     NONE,
     DELETION,
-    /** A creation, a deletion, or a change of the user-specified fields is a conflict. */
+    /**
+     * A concurrent creation, deletion, or change of the user-specified fields of such an object
+     * conflicts with a write that a follower has forwarded.
+     */
     SPEC
   }
 

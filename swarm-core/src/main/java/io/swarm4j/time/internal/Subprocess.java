@@ -119,8 +119,8 @@ public final class Subprocess implements AutoCloseable {
       in.write(bytes);
       in.flush();
     } catch (IOException endedEarly) {
-      // The command has exited early. Its exit code and output explain the failure better than this
-      // exception.
+      // Ignores the failed write, which means that the command has exited early. Its exit code and
+      // output explain the failure better than this exception.
     }
   }
 

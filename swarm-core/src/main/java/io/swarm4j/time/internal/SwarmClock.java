@@ -51,7 +51,10 @@ public final class SwarmClock implements Loop {
    */
   private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
-  /** Clocks that differ by less only delay a schedule by less than the scheduler calls late. */
+  /**
+   * The largest difference between the managers' clocks that is tolerated without a warning. A
+   * smaller difference delays scheduled jobs so little that their runs do not count as late.
+   */
   private static final Duration MAX_DISAGREEMENT = Duration.ofMinutes(1);
 
   /**
@@ -63,7 +66,10 @@ public final class SwarmClock implements Loop {
   private final Loop own;
   private final Map<Object, RemoteClock> managers = new HashMap<>();
 
-  /** The origin that each manager's last reading implies. A late message makes it earlier. */
+  /**
+   * The last clock reading of each manager, expressed as the time that its clock showed when the
+   * local monotonic clock was at zero. A delayed message makes this value too early.
+   */
   private final Map<Object, Instant> lastReadings = new HashMap<>();
 
   private int managerCount;
@@ -136,21 +142,24 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * The range in which the true time lies if only a minority of the managers' clocks is wrong.
-   * Every majority contains a correct clock. Both ends are the same when all managers have
-   * reported.
+   * The range in which the true time lies, provided that only a minority of the managers' clocks is
+   * wrong. This holds because every majority then contains a correct clock. Both ends are the same
+   * when all managers have reported their clocks.
    *
-   * @param earliest the latest time that a majority of the clocks has reached
-   * @param latest the earliest time that a majority of the clocks has not passed
+   * @param earliest the lower bound, which is the latest time that a majority of the clocks has
+   *     reached
+   * @param latest the upper bound, which is the earliest time that a majority of the clocks has not
+   *     passed
    */
   public record Bounds(Instant earliest, Instant latest) {}
 
   /**
-   * Returns the bounds of the true time on the leader. A manager without a reading counts for
-   * neither bound.
+   * Returns the range in which the true time lies, judging by the clock readings that the leader
+   * has collected from the managers. A manager that has not reported its clock is ignored for both
+   * bounds.
    *
    * @param count the number of managers, including those that are down
-   * @return empty until a majority of the managers has reported its clock
+   * @return the range, or an empty optional until a majority of the managers has reported its clock
    */
   public synchronized Optional<Bounds> bounds(int count) {
     Instant now = now();
@@ -177,7 +186,11 @@ public final class SwarmClock implements Loop {
     return differ(time, now) ? time : now;
   }
 
-  /** Returns why the leader cannot tell the time, or an empty value if it can. */
+  /**
+   * Returns a message that explains why the leader cannot determine the swarm's time, either
+   * because too few managers have reported their clocks or because the clocks differ too much.
+   * Returns an empty optional if there is no such problem.
+   */
   public synchronized Optional<String> disagreement() {
     if (managerCount < 2 || votingSince == null) {
       return Optional.empty();

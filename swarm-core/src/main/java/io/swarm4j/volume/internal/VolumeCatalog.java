@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * the swarm forget on which node their data is.
  */
 public final class VolumeCatalog {
-  /** The first feature level at which the swarm stores volumes. */
+  /**
+   * The first feature level (version of the data that all nodes understand) at which the swarm
+   * stores volumes.
+   */
   public static final int LEVEL = 3;
 
   private VolumeCatalog() {}

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and updates volume claims, which record the volume that holds the data of each slot. A slot
- * has one claim for each volume name that it mounts.
+ * Reads and updates volume claims. A claim records which volume holds the data of a service's slot
+ * (replica position). A slot has one claim for each volume name that it mounts.
  */
 public final class VolumeClaims {
   private static final SlotKey FIRST = new SlotKey.Numbered(1);
@@ -37,7 +37,8 @@ public final class VolumeClaims {
   private VolumeClaims() {}
 
   /**
-   * Returns the volume that the slot has claimed under the given name, or null if there is none.
+   * Returns the volume in which a service's slot keeps its data for the given volume name, or null
+   * if none is recorded.
    */
   static @Nullable Volume own(State state, VolumeName name) {
     return inScope(state, name).volumesClaimed(name.source(), name.slot()).stream()
@@ -52,8 +53,8 @@ public final class VolumeClaims {
   }
 
   /**
-   * Returns the claim that the given slot and volume name have on the volume, or null if there is
-   * none.
+   * Returns the claim that records that a service's slot uses the volume under the given name, or
+   * null if there is none.
    */
   static @Nullable Claim claim(Volume volume, VolumeName name) {
     String source = name.source();
@@ -68,12 +69,12 @@ public final class VolumeClaims {
   }
 
   /**
-   * Returns the volume of another service that a slot without its own claim should share, or null
-   * if there is none. This is the volume that the other service's slot with the same number has
-   * claimed.
+   * Returns an existing volume of another service that a slot should share because it has no volume
+   * of its own yet, or null if there is none. Services that mount the same volume name share the
+   * volume between their slots with the same number.
    *
-   * <p>Slot 0 of a job is treated like slot 1 of a service. If a job requires its data, all its
-   * slots are treated like slot 1.
+   * <p>Slot 0 of a job is treated like slot 1 of a service. If a job must run where its data is,
+   * all its slots are treated like slot 1.
    */
   static @Nullable Volume shared(State state, VolumeName name, boolean required) {
     if (!(name.slot() instanceof SlotKey.Numbered slot)) {
@@ -147,8 +148,8 @@ public final class VolumeClaims {
   }
 
   /**
-   * Creates the claims of all slots from the nodes on which their tasks have run. This is used when
-   * a swarm reaches the feature level that stores volumes.
+   * Records the volumes of all slots, based on the nodes on which their tasks have run. This is
+   * used when a swarm is upgraded to the feature level that stores volumes.
    */
   public static void adopt(Transaction tx) {
     for (Service service : tx.services()) {
@@ -193,7 +194,7 @@ public final class VolumeClaims {
      * recorded on another node, that record is kept.
      */
     ASSIGNED,
-    /** The task has started. The slot's claims move to the task's node. */
+    /** The task has started. The volumes of its slot are now recorded on the task's node. */
     STARTED,
     /**
      * The task is still running after a newer task of its slot has finished. The slot's volumes are
@@ -201,8 +202,8 @@ public final class VolumeClaims {
      */
     RESUMED,
     /**
-     * The task ran before the swarm began to store volumes. It creates a claim only if its slot has
-     * none yet.
+     * The task ran before the swarm began to store volumes. Its volume is recorded only if none is
+     * recorded for its slot yet.
      */
     ADOPTED
   }

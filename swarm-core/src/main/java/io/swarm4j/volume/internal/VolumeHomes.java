@@ -19,9 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the home of a slot, which is the node that has the data of its local volumes. The home is
- * read from the stored {@link Volume volumes}. Below feature level 3, where volumes are not stored,
- * it is derived from the slot's tasks.
+ * Finds the node that has the data of the local volumes of a service's slot. That node is called
+ * the slot's home. It is read from the stored {@link Volume volumes}. Swarms below feature level 3
+ * do not store volumes, so there it is derived from the slot's tasks.
  */
 public final class VolumeHomes {
   private VolumeHomes() {}

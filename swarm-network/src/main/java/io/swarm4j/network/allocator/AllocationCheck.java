@@ -105,7 +105,8 @@ public final class AllocationCheck {
     networks.add(NetworkLookup.ingress(state));
     for (NetworkAttachmentSpec wish : state.specOf(task).task().networks()) {
       if (wish.address() != null) {
-        // The task needs a fixed address, which may be in use although others are free.
+        // Returns false for a task that needs a fixed address, because that address may be in use
+        // although others are free.
         return false;
       }
       networks.add(NetworkLookup.find(state.in(task.scope()), wish.network()));

@@ -62,9 +62,9 @@ final class AllocatorState {
   private boolean hostsChanged;
 
   /**
-   * The current time, which stays fixed during a turn of the control loop. With a running clock, an
-   * address could finish its cool-down between a failed allocation and the calculation of the retry
-   * delay, and no retry would be scheduled.
+   * The current time, which stays fixed during one iteration of the leader's control loop. With a
+   * running clock, an address could finish its cool-down between a failed allocation and the
+   * calculation of the retry delay, and no retry would be scheduled.
    */
   private Instant now;
 
@@ -327,7 +327,8 @@ final class AllocatorState {
         return false;
       }
       NetworkId id = queue.next();
-      // A failure is reported later, on the services and tasks that use the network.
+      // Ignores a failed allocation here. The failure is reported later, on the services and tasks
+      // that use the network.
       networks.open(tx, id);
       queue.remove();
       if (id.equals(networks.ingress())) {

@@ -62,7 +62,8 @@ final class NodeBook {
       }
     }
     attachments.removeIf(held -> tx.network(held.network()) == null);
-    // A node that is attached to a network already has one address of each family there.
+    // Skips the networks to which the node is already attached, because it has one address of each
+    // family there.
     attachments.forEach(held -> needed.remove(held.network()));
     for (NetworkId network : needed) {
       List<Ip> given = allocate(tx, network, id);

@@ -55,16 +55,16 @@ final class ServiceBook {
   }
 
   /**
-   * Returns the shortage that blocks the allocation of the service's current spec, or null if there
-   * is none.
+   * Returns the missing resource that blocks the allocation of the service's current spec, or null
+   * if there is none.
    */
   @Nullable Shortage shortage(ServiceId id) {
     return shortages.isEmpty() ? null : shortages.get(id);
   }
 
   /**
-   * Returns whether the service has ports, addresses, reservations or a recorded shortage that must
-   * be released.
+   * Returns whether anything must be cleaned up for the service: published ports, virtual
+   * addresses, reserved addresses, or a recorded allocation failure.
    */
   boolean holdsAnything(ServiceId id) {
     return virtualIps.containsKey(id)
@@ -106,7 +106,7 @@ final class ServiceBook {
 
   /**
    * Allocates the ports and addresses that a service's spec requires. Returns null on success.
-   * Otherwise allocates nothing and returns the shortage.
+   * Otherwise allocates nothing, and returns a description of the resource that is missing.
    */
   @Nullable Shortage allocate(Transaction tx, ServiceId id, Set<PortKey> spoken) {
     Service service = tx.service(id);
@@ -123,8 +123,8 @@ final class ServiceBook {
   }
 
   /**
-   * Returns {@code spoken} plus the ports on which nodes themselves listen, so that none of these
-   * is assigned dynamically.
+   * Returns the ports that must not be assigned dynamically. These are the ports in {@code spoken},
+   * which services request by number, and the ports on which nodes themselves listen.
    */
   private static Set<PortKey> withPortsOfNodes(State state, ServiceSpec spec, Set<PortKey> spoken) {
     if (spec.endpoint().ports().stream().noneMatch(port -> port.published() == 0)) {

@@ -10,8 +10,8 @@ import io.swarm4j.model.ServiceId;
  * @param key what must change before a retry can succeed: the id of a network or service, or a
  *     {@link Scarce} constant
  * @param reason the reason that is shown to users
- * @param usedUp whether the resource is exhausted, so that all other waiters for the same key would
- *     fail too
+ * @param usedUp whether the resource is exhausted, so that all other allocations that wait for the
+ *     same key would fail too
  */
 record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
 
@@ -23,7 +23,7 @@ record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
    * or service.
    */
   enum Scarce {
-    /** Networks and their subnets. */
+    /** The scarce resource is a network or a subnet. */
     NETWORKS,
     /** The scarce resource is the range of published ports. */
     PORTS

@@ -66,8 +66,9 @@ final class TaskBook {
   }
 
   /**
-   * Prepares a new turn of the control loop. Clears the cached network requests, and releases the
-   * addresses of tasks that were allocated in the previous turn and have already terminated.
+   * Prepares a new iteration of the leader's control loop. Clears the cached network requests, and
+   * releases the addresses of tasks that got them in the previous iteration and have already
+   * terminated.
    */
   void startTurn(Transaction tx) {
     lastService = null;
@@ -116,7 +117,9 @@ final class TaskBook {
     Service service = tx.service(task.serviceId());
     ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
     if (service == null || spec == null) {
-      return null; // The task is about to be deleted.
+      // Skips a task whose service or spec version is gone, because the task is about to be
+      // deleted.
+      return null;
     }
     Shortage shortage = tryAllocate(tx, task, service, spec);
     if (shortage != null && !shortage.reason().equals(task.status().reason())) {

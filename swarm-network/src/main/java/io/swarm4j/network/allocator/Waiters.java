@@ -52,8 +52,8 @@ final class Waiters {
   }
 
   /**
-   * Notes that some of the resource {@code key} has become free, so that the next {@link #retry}
-   * processes its queue.
+   * Records that some of the resource {@code key} has become free, so that the next {@link #retry}
+   * processes the allocations that wait for it.
    */
   void freed(Object key) {
     if (queues.containsKey(key)) {

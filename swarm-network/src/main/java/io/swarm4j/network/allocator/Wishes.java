@@ -44,9 +44,9 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /**
-   * Returns whether the service belongs to a named scope and must be reachable by routers, which
-   * requires addresses on the ingress network. This is the case if its tasks have a non-internal
-   * network, or will join the scope's default network.
+   * Returns whether the service belongs to a tenant (named scope) and needs ingress addresses so
+   * that routers, such as reverse proxies, can reach it. This is the case if its tasks have a
+   * non-internal network, or will join the scope's default network.
    */
   static boolean isRouted(State scope, ServiceSpec spec) {
     return !scope.confinedTo().isEmpty() && (lacksWayOut(scope, spec) || hasWayOut(scope, spec));

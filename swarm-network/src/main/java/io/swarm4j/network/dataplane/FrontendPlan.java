@@ -183,8 +183,8 @@ public final class FrontendPlan {
   private boolean isCarried(ServiceFrontend place) {
     return switch (place.kind()) {
       case ADDRESS -> false;
-      // UDP does not work with mapped ports, because a UDP client cannot find out which port of the
-      // machine replaces the port that it knows.
+      // UDP is not served if virtual addresses are mapped to ports of the machine, because a UDP
+      // client cannot find out which port replaces the one that it knows.
       case VIRTUAL ->
           place.protocol() == PortSpec.Protocol.TCP
               || (ports == null && place.protocol() == PortSpec.Protocol.UDP);
@@ -232,8 +232,8 @@ public final class FrontendPlan {
     FrontendOptions options = tcp ? how.options() : how.options().withProxyProtocolIn(false);
     Algorithm algorithm = how.algorithm();
     if (place.backends().stream().anyMatch(backend -> backend.weight() > 0)) {
-      // Weights split the traffic between canaries and stable tasks. Preferring the nearest or the
-      // least busy task would distort that split.
+      // Disables the preference for the nearest or the least busy task, because it would distort
+      // the weighted split of the traffic between canary tasks and stable tasks.
       options = options.withSameNodeFirst(false);
       algorithm = algorithm == Algorithm.LEAST_CONNECTIONS ? Algorithm.ROUND_ROBIN : algorithm;
     }
@@ -275,7 +275,8 @@ public final class FrontendPlan {
         binds.add(socket(LOCALHOST, place.port()));
       }
     }
-    return binds.stream().distinct().toList(); // Nodes on the same machine may share one address.
+    // Removes duplicates, because nodes on the same machine may share one address.
+    return binds.stream().distinct().toList();
   }
 
   private static InetSocketAddress socket(String address, int port) {

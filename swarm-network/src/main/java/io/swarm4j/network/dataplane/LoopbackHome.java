@@ -63,7 +63,7 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
 
   @Override
   public void end() {
-    // The next leader uses the same address block.
+    // Keeps the address block, because the next leader uses the same one.
   }
 
   /** Releases the address block, so that other swarms can lease it. */

@@ -20,10 +20,11 @@ public interface Askers {
   boolean hasOwnServers(Holder asker);
 
   /**
-   * The DNS view of a container that was connected to networks after its creation.
+   * The DNS settings for the queries of a container that was connected to networks after its
+   * creation.
    *
-   * @param networks all swarm networks of the container, regardless of the address from which it
-   *     sends a query
+   * @param networks all swarm networks of the container, whose names it may resolve regardless of
+   *     the address from which it sends a query
    * @param resolver the resolver for names outside the swarm; null to use the usual upstream
    *     servers
    */
@@ -35,8 +36,8 @@ public interface Askers {
   }
 
   /**
-   * Returns the DNS view of a client's container, or null for an ordinary client that is only on
-   * the networks of its task.
+   * Returns the networks and the fallback resolver to use for the DNS queries of a client's
+   * container. Returns null for an ordinary client, which is only on the networks of its one task.
    */
   @Nullable Outlook outlook(Holder asker);
 

@@ -50,8 +50,8 @@ public enum MemberNames {
   }
 
   /**
-   * Returns whether a task resolves under this setting. The task of a standalone container does not
-   * resolve while that container is stopped.
+   * Returns whether the task appears in DNS answers under this setting. A task that represents a
+   * standalone container does not appear while that container is stopped.
    */
   boolean include(Task task) {
     ContainerStatus container = task.status().container();

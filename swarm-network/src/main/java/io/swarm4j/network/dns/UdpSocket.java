@@ -26,8 +26,8 @@ final class UdpSocket extends LoopSocket {
   private static final int READS_PER_TURN = 256;
 
   /**
-   * The number of queries in one event from which the socket counts as busy, so that further
-   * queries are likely to follow immediately.
+   * The socket counts as busy once a single read event delivers this many queries. Further queries
+   * are then likely to follow immediately.
    */
   private static final int MANY = 4;
 

@@ -23,7 +23,10 @@ final class Zone {
   /** The suffix of the DNS names of nodes, to which the SRV records of published ports point. */
   static final String NODES = ".nodes";
 
-  /** The suffix of the DNS names under which router services find the services of named scopes. */
+  /**
+   * The suffix of the DNS names under which routers, such as reverse proxies, find the services of
+   * tenants (named scopes).
+   */
   static final String SCOPES = ".scopes";
 
   private final Discovery discovery;

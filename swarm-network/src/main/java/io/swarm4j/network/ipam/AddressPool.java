@@ -50,8 +50,8 @@ public final class AddressPool {
   private final Set<Ip> never = new HashSet<>();
 
   /**
-   * The holders of the addresses that the array {@code holders} does not cover, such as reserved
-   * addresses at or beyond {@link #fresh}.
+   * The owners of the addresses that the array {@code holders} does not cover, such as reserved
+   * addresses in the never-used range that starts at {@link #fresh}.
    */
   private final Map<Ip, Id> apart = new HashMap<>();
 
@@ -333,7 +333,10 @@ public final class AddressPool {
     }
   }
 
-  /** Advances {@link #fresh} by one address, and returns whether that address is free. */
+  /**
+   * Takes the next never-used address into use by advancing {@link #fresh}, and returns whether
+   * that address is free.
+   */
   private boolean openNext() {
     int offset = fresh++;
     if (offset == holders.length) {

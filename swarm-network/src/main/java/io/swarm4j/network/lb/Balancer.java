@@ -133,7 +133,7 @@ public final class Balancer implements AutoCloseable {
     try {
       timer.cancel(false);
     } catch (RejectedExecutionException e) {
-      // The balancer has been closed, which has already discarded the timer.
+      // Ignores the rejection, because closing the balancer has already discarded the timer.
     }
   }
 
@@ -164,7 +164,9 @@ public final class Balancer implements AutoCloseable {
       try {
         loop.execute(work);
       } catch (RejectedExecutionException e) {
-        work.run(); // The loop has no connections left to cut.
+        // Runs the work on this thread, which is safe because the stopped loop has no connections
+        // left.
+        work.run();
       }
     };
   }

@@ -22,7 +22,7 @@ final class NativeAccess {
               .findVirtual(
                   Module.class, "isNativeAccessEnabled", MethodType.methodType(boolean.class))
               .invokeExact(NativeAccess.class.getModule());
-    } catch (Throwable unknown) { // invokeExact is declared to throw Throwable.
+    } catch (Throwable unknown) { // Catches Throwable because invokeExact declares it.
       return false;
     }
   }

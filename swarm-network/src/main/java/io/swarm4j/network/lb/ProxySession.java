@@ -159,7 +159,9 @@ final class ProxySession {
     try {
       return Mix.of(clientAddress().getAddress());
     } catch (IOException e) {
-      return 0; // The client has already disconnected, which the next step will detect.
+      // Uses an arbitrary hash. The client has already disconnected, which the next step will
+      // detect.
+      return 0;
     }
   }
 
@@ -468,7 +470,8 @@ final class ProxySession {
     if (from.outputEnded()) {
       close(false);
     } else {
-      // This costs a system call, so it is skipped above, where the socket is closed anyway.
+      // Stops watching for reads only in this branch, because it costs a system call and the other
+      // branch closes the socket anyway.
       from.ignore(Watch.READ);
       to.shutdownOutput();
     }

@@ -243,7 +243,9 @@ public final class PortAllocator {
               && old.target() == port.target()
               && old.name().equals(port.name());
       if (same && wanted.stream().noneMatch(other -> PortKey.of(other).equals(PortKey.of(old)))) {
-        former.remove(old); // A second port with the same settings must not get the same number.
+        // Removes the match, so that a second port with the same settings does not get the same
+        // number.
+        former.remove(old);
         return old.published();
       }
     }

@@ -9,16 +9,17 @@ import java.util.Locale;
 
 /**
  * Puts the swarm's DNS server in front of the Docker Engine's resolver, for a container that was
- * not created on a swarm network. The engine fixes its upstream servers when it creates a
- * container. It also queries them from the host, so they cannot tell which container is asking.
+ * not created on a swarm network. The Docker Engine chooses the resolver's upstream servers once,
+ * when it creates a container. It also queries them from the host, so they cannot tell which
+ * container is asking.
  *
  * <p>The container's queries are therefore redirected to the node's DNS server. That server
- * forwards the names that it does not know back to the engine's resolver, through a port of the
- * container that only the node can reach.
+ * forwards the names that it does not know back to the Docker Engine's resolver, through a port of
+ * the container that only the node can reach.
  *
  * @param server the node's address on one of the container's overlay networks
  * @param container the container's address on that network
- * @param resolver the engine's resolver inside the container
+ * @param resolver the Docker Engine's resolver inside the container
  */
 record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements NameDetour {
   private static final int PORT_BACK = 5344;

@@ -29,7 +29,8 @@ final class DroppedQueries {
   /** Returns the nft commands that add the sets and chains to the host's table. */
   static List<String> create() {
     List<String> commands = new ArrayList<>(note(ASKED, BEFORE_FILTERS, 60));
-    // The extra second keeps an entry from expiring before the matching entry in the first set.
+    // The entries of this set live one second longer, so that they never expire before the matching
+    // entries of the set above.
     commands.addAll(note(HEARD, BEHIND_FILTERS, 61));
     return commands;
   }

@@ -17,8 +17,8 @@ record EngineResolver(int udpPort, int tcpPort) {
   static final Ip ADDRESS = Ip.v4(127, 0, 0, 11);
 
   /**
-   * Finds the engine's resolver among the listening sockets of a container. Returns an empty
-   * optional if the container has no such resolver.
+   * Finds the Docker Engine's DNS resolver among the listening sockets of a container. Returns an
+   * empty optional if the container has no such resolver.
    */
   static Optional<EngineResolver> among(HostListeners listeners) {
     Map<Protocol, Integer> ports = new EnumMap<>(Protocol.class);

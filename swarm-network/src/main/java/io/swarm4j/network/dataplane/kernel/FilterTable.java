@@ -95,7 +95,8 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     List<String> others = others("FORWARD");
     List<String> own = new ArrayList<>();
     if (chains.containsKey(OPERATORS) && !others.contains("-j " + OPERATORS)) {
-      // A flush has removed the engine's jump to DOCKER-USER, so jump there from the node's chain.
+      // A flush has removed the Docker Engine's jump to DOCKER-USER, so jump there from the node's
+      // chain.
       own.add("-j " + OPERATORS);
     }
     own.addAll(ending(PUBLISHED, "-j ACCEPT"));

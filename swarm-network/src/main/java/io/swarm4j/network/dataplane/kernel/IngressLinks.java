@@ -99,8 +99,8 @@ final class IngressLinks {
   }
 
   private void create(NamespaceTools task, Ip address, Overlay ingress) {
-    // The interface of an exited task with this address may still exist, because the kernel deletes
-    // it with a delay.
+    // Removes any old interface first. The interface of an exited task with this address may still
+    // exist, because the kernel deletes it with a delay.
     remove(address);
     String mtu = " mtu " + ingress.mtu(devices.mtu());
     String end = hostEnd(address);

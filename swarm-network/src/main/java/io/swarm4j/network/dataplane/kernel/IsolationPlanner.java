@@ -178,7 +178,7 @@ final class IsolationPlanner {
   }
 
   /**
-   * Returns the attachment that carries the default route of a task in a named scope, or null if
+   * Returns the network attachment that carries the default route of a tenant's task, or null if
    * the task has only internal networks besides the ingress network. Published ports on the task's
    * own node also forward to this attachment.
    */

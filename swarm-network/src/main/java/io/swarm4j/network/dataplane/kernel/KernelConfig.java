@@ -143,17 +143,18 @@ public record KernelConfig(
   }
 
   /**
-   * The settings that isolate the tasks of named scopes on a node.
+   * The settings that isolate the tasks of named scopes (tenants) on a node.
    *
    * @param overlays the VXLAN identifiers of the overlay networks that belong to named scopes
-   * @param nodes the addresses of all nodes, which these tasks may reach only at the ports in
-   *     {@code mesh} and {@code routers}
+   * @param nodes the addresses of all nodes, which the tenants' tasks may reach only at the ports
+   *     in {@code mesh} and {@code routers}
    * @param engines the subnets of the bridges of all Docker Engines; no subnet contains another
    * @param mesh the ports that are published on all addresses of all nodes
-   * @param routers the ports that router services publish in host mode
+   * @param routers the host-mode ports of routers, which are services such as reverse proxies that
+   *     may reach all tenants
    * @param callers the addresses of nodes and routers on the ingress network, which may connect to
-   *     these tasks
-   * @param links the ingress network address of each such task on this node that has one, by
+   *     the tenants' tasks
+   * @param links the ingress network address of each tenant's task on this node that has one, by
    *     network namespace
    */
   public record Isolation(

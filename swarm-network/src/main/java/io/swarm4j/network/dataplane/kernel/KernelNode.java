@@ -414,8 +414,8 @@ public final class KernelNode {
    * creation, and that may have further tasks for other networks. Use this method instead of {@link
    * #started} for such a container.
    *
-   * @param server the current or former address of this node to which the container's engine
-   *     forwards DNS queries; null if there is none
+   * @param server the current or former address of this node to which the Docker Engine forwards
+   *     the container's DNS queries; null if there is none
    * @return a stage that completes once the container can resolve and reach services
    */
   public CompletionStage<Void> joined(

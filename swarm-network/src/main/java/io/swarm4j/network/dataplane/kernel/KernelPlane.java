@@ -226,7 +226,8 @@ public final class KernelPlane implements AutoCloseable {
           if (present != null && certain && !kernel.devices().areJoined(present.overlays())) {
             restore(present);
           } else if (present != null && certain) {
-            // The Docker Engine may have inserted its own rules before the node's.
+            // Restores the order of the firewall rules, because the Docker Engine may have inserted
+            // its own rules before the node's.
             kernel.restoreRules(present);
           }
           return null;
@@ -463,7 +464,9 @@ public final class KernelPlane implements AutoCloseable {
     if (!closed) {
       closed = true;
       loop.close();
-      kernel.close(); // Close it directly, because the closed loop no longer runs queued work.
+      // Closes the kernel helpers on this thread, because the closed loop no longer runs queued
+      // work.
+      kernel.close();
       if (reservations != null) {
         reservations.close();
       }

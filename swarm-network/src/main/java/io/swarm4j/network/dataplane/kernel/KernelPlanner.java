@@ -44,8 +44,8 @@ final class KernelPlanner {
    * The DNS setup of a container that was connected to a task's network after the container was
    * created.
    *
-   * @param server the address of this node to which the container's engine forwards DNS queries;
-   *     null if the engine does not forward to this node
+   * @param server the address of this node to which the Docker Engine forwards the container's DNS
+   *     queries; null if it does not forward them to this node
    */
   record Latecomer(@Nullable Ip server, EngineResolver resolver) {}
 
@@ -228,8 +228,8 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the networks on which a task may open connections. For a task of a named scope, this
-   * excludes the ingress network.
+   * Returns the networks on which a task may open connections. For a task of a named scope
+   * (tenant), this excludes the ingress network.
    */
   private static List<NetworkId> reached(State state, Task task) {
     List<NetworkId> all = networks(List.of(task));

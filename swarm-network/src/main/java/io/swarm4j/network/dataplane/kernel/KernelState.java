@@ -308,7 +308,7 @@ final class KernelState {
     if (++idleRounds <= TaskNamespaces.IDLE_ROUNDS) {
       return true;
     }
-    session.close(); // The next change reopens the session.
+    session.close(); // Closes the idle nft session. The next change reopens it.
     return false;
   }
 

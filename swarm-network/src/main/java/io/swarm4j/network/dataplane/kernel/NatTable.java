@@ -346,8 +346,8 @@ record NatTable(
   }
 
   /**
-   * Formats a slot number as nft lists a packet priority. The values start at 1, because nft lists
-   * 0 as {@code none}.
+   * Formats the number of a load-balancing slot as nft lists a packet priority, which is the field
+   * that carries that number. The values start at 1, because nft lists 0 as {@code none}.
    */
   private static String priority(int slot) {
     return "0:" + Integer.toHexString(slot + 1);
@@ -479,7 +479,8 @@ record NatTable(
     String bound = Kind.BOUND.key(family) + " vmap @" + Kind.BOUND.map;
     String port = Kind.PORT.key(family) + " vmap @" + Kind.PORT.map;
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
-    // IsolationTable marks the connections from named scopes to published ports on any node.
+    // This rule translates the connections from tenants' tasks to published ports on any node.
+    // IsolationTable has marked these connections.
     String ofScope = "iifname \"s4jb*\" " + Steering.MARKED + " " + port;
     createHook(
         "prerouting",
@@ -513,15 +514,17 @@ record NatTable(
   }
 
   /**
-   * Adds the commands that create a slot map and the chain that uses it. Does nothing if {@code
-   * map} is not the name of a slot map.
+   * Adds the nft commands that create a load-balancing map from slot numbers to endpoints, and the
+   * chain that uses it. Does nothing if {@code map} is not the name of such a map.
    */
   private void createSlots(String map, List<String> commands) {
     for (Kind kind : Kind.values()) {
       if (kind.hasSlotsIn(map)) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
         String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
-        String slot = ""; // By default, the entry's round-robin chain has already set the slot.
+        // By default, no statement is needed to choose a slot, because the round-robin chain of the
+        // address or port has already chosen one.
+        String slot = "";
         if (rest[0].endsWith(RANDOM)) {
           slot = nextSlot("random mod " + rest[0].replace(RANDOM, ""));
         } else if (rest[0].equals("1")) {

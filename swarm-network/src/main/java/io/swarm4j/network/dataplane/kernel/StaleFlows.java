@@ -172,7 +172,8 @@ final class StaleFlows {
       table.forEachSlot(
           kind,
           (key, endpoint) -> {
-            // The key ends with the protocol, the port and the slot.
+            // Splits the map key into its fields. The last three are the protocol, the port and the
+            // slot number.
             List<String> parts = List.of(key.split(" \\. ", -1));
             if (parts.get(parts.size() - 3).equals(UDP_NUMBER)) {
               pairs.add(parts.get(parts.size() - 2) + AND + first(endpoint));

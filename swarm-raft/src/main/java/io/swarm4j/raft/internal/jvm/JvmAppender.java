@@ -182,7 +182,7 @@ final class JvmAppender extends LogAppenderBase {
   private void ended(
       Request request, @Nullable AppendEntriesReplyProto reply, @Nullable Throwable failure) {
     if (outstanding.get() != request) {
-      return; // The request has timed out in the meantime.
+      return; // Ignores the late result of a request that has timed out in the meantime.
     }
     if (reply == null && reachable) {
       LOG.info("{}: the follower is unreachable: {}", this, String.valueOf(failure));

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
 
   /**
-   * The time since the last leadership confirmation that is reported if there has been none. It is
-   * longer than any lease.
+   * The value that is reported as the time since the last leadership confirmation if there has been
+   * no confirmation. It is longer than any lease.
    */
   public static final Duration NEVER = Duration.ofDays(1);
 
@@ -128,10 +128,11 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
   }
 
   /**
-   * Returns the time since this leader sent the latest entries or heartbeat that a majority has
-   * acknowledged in its term. During a membership change, a majority of the previous members is
-   * required too. The time is measured from the request, because a reply may have been delayed
-   * while this process was suspended.
+   * Returns how long ago a majority last confirmed this member as the leader in its term. During a
+   * membership change, a majority of the previous members is required too.
+   *
+   * <p>The time is measured from when the acknowledged entries or heartbeat were sent, because a
+   * reply may have been delayed while this process was suspended.
    */
   public Duration unconfirmedFor(Map<RaftPeerId, Long> millisOfFollowers) {
     Map<RaftPeerId, Long> millis = new HashMap<>(millisOfFollowers);

@@ -120,7 +120,9 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
       return;
     }
     if (next != null) {
-      next.cancel(); // A leader has several streams, which all close at the same time.
+      // Cancels the pending check, so that only one runs. A leader has several streams, which all
+      // close at the same time.
+      next.cancel();
     }
     try {
       Leader leader = self.leader().orElse(null);
@@ -151,7 +153,9 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
 
   private static void stand(Follower self, Leader leader) {
     if (self.leader().filter(leader::equals).isEmpty()) {
-      return; // Another follower has already started an election.
+      // Does not start an election, because the leader has changed. Another follower has already
+      // started one.
+      return;
     }
     try {
       LOG.info("the leader {} has stopped; this manager starts an election", leader.id());

@@ -25,7 +25,7 @@ public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
       return new Written(
           ratis.getRaftLog().getFlushIndex(),
           ratis.getRaftStorage().getMetadataFile().getMetadata().getTerm());
-      // Ratis reads the metadata file only once, at startup, so this is not expected.
+      // This failure is not expected, because Ratis reads the metadata file only once, at startup.
     } catch (IOException unexpected) {
       throw new UncheckedIOException(unexpected);
     }
