@@ -33,8 +33,9 @@ public interface Nodes {
    *
    * @param options the name, role and labels of the node
    * @return the new node
-   * @throws io.swarm4j.model.ConflictException if a running node already has this name, or if the
-   *     swarm's nodes are separate processes, which join with a token instead
+   * @throws io.swarm4j.model.ConflictException if a running node already has this name, if a
+   *     manager is added to a simulated swarm, or if the swarm's nodes are separate processes,
+   *     which join with a token instead
    */
   Node join(NodeOptions options);
 

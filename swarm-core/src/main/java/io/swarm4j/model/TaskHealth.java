@@ -62,7 +62,7 @@ public record TaskHealth(State state, boolean ready, int failingStreak, List<Res
    * @param start the time at which the probe started
    * @param end the time at which the probe finished
    * @param exitCode 0 if the probe succeeded, the exit code of a failed command, or -1 if the probe
-   *     did not respond in time
+   *     could not be run or did not respond in time
    * @param output the beginning of the probe's output
    */
   public record Result(String check, Instant start, Instant end, int exitCode, String output) {
@@ -75,7 +75,7 @@ public record TaskHealth(State state, boolean ready, int failingStreak, List<Res
      * @param start the time at which the probe started
      * @param end the time at which the probe finished
      * @param exitCode 0 if the probe succeeded, the exit code of a failed command, or -1 if the
-     *     probe did not respond in time
+     *     probe could not be run or did not respond in time
      * @param output the beginning of the probe's output
      */
     public Result {

@@ -135,7 +135,8 @@ final class ReleasesStory extends Story {
 
   /**
    * Adds a step that updates a service to a new image. In most cases it also adds leader faults,
-   * one of which strikes when the update reaches a random stage (jobs, canaries or promotion).
+   * one of which strikes when the update reaches a random stage (jobs, canaries, waiting for
+   * promotion, or failed).
    */
   private void release(String name, String image) {
     update(name, "release " + image, Scenarios.image(image));

@@ -51,8 +51,10 @@ public interface ContainerNetworking {
   default void started(TaskContext task, long pid) {}
 
   /**
-   * Called when the runtime adopts a container from a previous run of the node. The method must not
-   * wait for any network changes that it starts. The default implementation does nothing.
+   * Called when the runtime adopts a container from a previous run of the node. It can also be
+   * called repeatedly for a standalone container, when the runtime refreshes that container's
+   * state. The method must not wait for any network changes that it starts. The default
+   * implementation does nothing.
    *
    * @param pid the id of the container's main process, or 0 if the container has exited
    * @param networks the names of the engine's networks to which the container is connected

@@ -178,8 +178,10 @@ public @interface SwarmTest {
   boolean freePorts() default false;
 
   /**
-   * System properties that tell an application in the test's JVM where its services are. They are
-   * set before a test instance or a Spring context is created, and restored after the tests.
+   * System properties that tell an application in the test's JVM where its services are. If the
+   * annotation is on a class, the properties are set before a test instance or a Spring context is
+   * created. If it is on a method, they are set only when the swarm of that method starts, which is
+   * normally after the test instance was created. They are restored after the tests.
    *
    * <pre>
    * properties = "spring.datasource.url=jdbc:postgresql://localhost:${postgres:5432}/shop"

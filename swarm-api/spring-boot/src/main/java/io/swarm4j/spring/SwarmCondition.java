@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The health of a swarm, in the form that the Spring Boot health indicators report.
  *
  * @param up false if the cluster member has a problem such as a missing quorum, if a service has no
- *     ready task, or if a published port is not open
+ *     ready task, or if a published port is not open. Jobs and services that want no tasks do not
+ *     count
  * @param details the number of ready tasks of each service, and a description of any other problem
  */
 record SwarmCondition(boolean up, Map<String, Object> details) {

@@ -20,8 +20,9 @@ import java.util.TreeMap;
 
 /**
  * A snapshot of the owners of all addresses, derived from the stored objects. A task owns its
- * addresses until it terminates, a service until it is removed and has no tasks left, and a node
- * while it is a member.
+ * addresses until it terminates, or until it is told to stop before it was assigned to a node. A
+ * service owns its addresses until it is removed and has no tasks left, and a node while it is a
+ * member.
  *
  * <p>Any manager can compute the snapshot, in time proportional to the number of tasks.
  *
