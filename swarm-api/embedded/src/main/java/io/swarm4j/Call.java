@@ -4,13 +4,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The lease on one run of a job that the application declares in code, which runs on a schedule or
- * on request. The job's code receives the lease as its argument; see {@link Workers}.
+ * Represents one run of a job that the application declares in code. Such a job runs on a schedule
+ * or on request, and its code receives this object as its argument; see {@link Workers}.
  *
- * <p>When the lease ends, the code may still finish within the stop grace period, and is
- * interrupted only after that period. The run counts as done if the code returns normally. However,
- * if the code was interrupted, or has learned from {@link #isHeld} or {@link #awaitEnd} that the
- * lease has ended, the run is repeated on another member of the cluster.
+ * <p>This object is also a lease, which is the cluster member's time-limited permission to execute
+ * the run. When the lease ends, the code has the stop grace period to finish, and is interrupted
+ * only after that period.
+ *
+ * <p>The run counts as done if the code returns normally, with two exceptions. The run is repeated
+ * on another member of the cluster if the code was interrupted. It is also repeated if {@link
+ * #isHeld} or {@link #awaitEnd} has told the code that the lease has ended.
  */
 public interface Call extends Lease {
 

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements the {@link Autoscaler} as a controller that is called for each stored scaling policy.
- * The controller samples the load of each service periodically and keeps its observations only in
- * memory. A new leader therefore waits for the policy's whole calm period again before it scales
- * down.
+ * The controller samples the load of each service periodically, and scales down only after the load
+ * has stayed low for the time that the policy sets. The samples are kept only in memory, so this
+ * waiting time starts again on a new leader.
  */
 final class ScalingController implements Controller {
   private static final Logger LOG = LoggerFactory.getLogger(ScalingController.class);

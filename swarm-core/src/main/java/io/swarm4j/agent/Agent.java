@@ -329,8 +329,9 @@ public final class Agent implements AutoCloseable {
     }
 
     /**
-     * Stops all tasks gracefully because the node was removed from the swarm. The agent still keeps
-     * trying to register, because a deposed leader may wrongly reject a node that has just joined.
+     * Stops all tasks gracefully, because the leader has reported that this node was removed from
+     * the swarm. The agent keeps trying to register, because the report may be wrong. A manager
+     * that has lost its leadership without noticing may not know a node that has just joined.
      */
     @Override
     public void expelled() {

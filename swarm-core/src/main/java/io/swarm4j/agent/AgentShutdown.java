@@ -221,8 +221,9 @@ final class AgentShutdown {
   }
 
   /**
-   * Returns a stage that completes if the runtime reports that it cannot kill the task, but not
-   * before the task's grace period has passed. The shutdown then stops waiting for the task.
+   * Returns a stage that tells the agent's shutdown to stop waiting for a task that cannot be
+   * killed. The stage completes once the runtime has reported that it cannot kill the task, and the
+   * task's grace period has passed.
    */
   private CompletionStage<Void> giveUp(TaskRun run, Duration limit) {
     MonotonicTime end = MonotonicTime.now(loop).plus(run.graceWithin(limit));

@@ -47,7 +47,11 @@ public final class TaskAddresses {
     return first.isLoopbackAddress() ? null : Ip.of(first);
   }
 
-  /** Returns the port mapping if the task shares 127.0.0.1 with other tasks, and null otherwise. */
+  /**
+   * Returns the map from the ports of tasks to the ports of this machine. The map is used when
+   * tasks share 127.0.0.1 instead of having their own addresses. Returns null if this task does not
+   * share that address.
+   */
   public static @Nullable PortMap sharedBy(TaskContext context) {
     return context.task().attachments().isEmpty() ? null : context.names().ports();
   }

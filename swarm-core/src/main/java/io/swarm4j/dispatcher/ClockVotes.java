@@ -11,9 +11,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the clock readings that managers send with their heartbeats to the leader's {@link
- * SwarmClock}. Does nothing if the managers share one JVM, because they then have one clock and use
- * a plain loop. This class is confined to the manager's loop.
+ * Passes the clock readings from the managers' heartbeats to the leader's {@link SwarmClock}, which
+ * computes their median. Does nothing if {@code loop} is not a {@code SwarmClock}. That is the case
+ * when all managers run in one JVM and therefore share one clock. This class is confined to the
+ * manager's loop.
  */
 record ClockVotes(Store store, Loop loop) {
   /**

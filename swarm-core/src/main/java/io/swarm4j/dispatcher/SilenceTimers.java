@@ -69,8 +69,8 @@ final class SilenceTimers {
   }
 
   /**
-   * Checks whether the timer of a node is still running. If so, the node's lease may still be
-   * valid, and the node may still run the tasks that depend on it.
+   * Returns whether the heartbeat timeout of a node has not expired yet. Until it expires, the node
+   * may still have a valid lease, and may still be running the tasks that require the lease.
    */
   boolean isRunning(NodeId node) {
     return timers.containsKey(node);

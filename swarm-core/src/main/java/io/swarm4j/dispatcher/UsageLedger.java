@@ -220,8 +220,8 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Checks whether a stored usage total (an account) must be closed, because its task or service
-   * was deleted or its scope is being removed.
+   * Returns whether the owner of a stored resource usage total is gone, so that the total must be
+   * closed. This is the case if its task or service was deleted, or if its scope is being removed.
    */
   private static boolean isClosed(State state, UsageAccount account) {
     if (account.task() != null && state.task(account.task()) == null) {

@@ -266,8 +266,9 @@ public record Cluster(
   }
 
   /**
-   * {@return a copy of this cluster that records how long nodes may still use an earlier, longer
-   * heartbeat period}
+   * {@return a copy of this cluster with the given end of the transition to a shorter heartbeat
+   * period} After the period has been shortened, an unreachable node may still use the longer
+   * period until that time.
    *
    * @param end the time from which all nodes can be assumed to use the current period
    */

@@ -28,14 +28,14 @@ public @interface SinceLevel {
   int value();
 
   /**
-   * Specifies the older form that is written in place of the annotated element at lower feature
-   * levels.
+   * Specifies what is encoded in place of the annotated element when the swarm's feature level is
+   * too low for that element.
    *
-   * <p>For an enum constant, the value is the name of another constant. For a permitted subtype, it
-   * is the name of a method without parameters that returns the older form. For a record component,
-   * it is {@link #NOTHING}.
+   * <p>For an enum constant, the value is the name of another constant. For a subtype of a sealed
+   * type, it is the name of a method without parameters that returns the substitute. For a record
+   * component, it is {@link #NOTHING}.
    *
-   * @return the older form, or an empty string if there is none
+   * @return the substitute, or an empty string if there is none
    */
   String instead() default "";
 }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record TaskId(long hi, long lo) implements Id {
 
   /**
-   * The mask for the lowest bits of {@link #locality()}, which number the tasks of a batch that
-   * were created consecutively.
+   * The mask for the lowest eight bits of {@link #locality()}. Task ids are generated in batches of
+   * 256, and these bits are the sequence number of an id within its batch.
    */
   public static final int BATCH_MASK = 0xFF;
 

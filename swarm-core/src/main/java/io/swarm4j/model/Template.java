@@ -145,7 +145,11 @@ public final class Template {
       this.mostOutput = mostOutput;
     }
 
-    /** {@return the work that has been consumed so far, in characters} */
+    /**
+     * {@return how much of this budget's work limit the template expansions have used so far} Work
+     * is measured in characters that are read or computed, plus a fixed amount for each evaluation
+     * step.
+     */
     public long spent() {
       return work;
     }

@@ -123,8 +123,8 @@ public final class ControlLoop implements AutoCloseable {
             planTurn();
           }
         };
-    // Runs directly if already on the loop, or after close(), when the loop may no longer accept
-    // work.
+    // Queues the request on the current thread if that is the loop's thread. Does the same after
+    // close(), because the loop may then no longer accept work.
     if (closed || loop.isCurrent()) {
       enqueue.run();
     } else {

@@ -112,8 +112,9 @@ final class JobServices {
     private final List<Task> ended = new ArrayList<>();
 
     /**
-     * The active tasks whose slot another task has already completed. This happens when a task
-     * completes after it was given up because its node was unreachable.
+     * The active tasks that are no longer needed, because another task has already completed the
+     * same part of the job. This happens when the swarm replaces a task on an unreachable node, and
+     * the original task then completes after all.
      */
     private final List<Task> superfluous = new ArrayList<>();
 

@@ -116,8 +116,8 @@ public final class JobWrites {
   }
 
   /**
-   * Returns the runs that remain in the job's history, and removes the tasks of the older finished
-   * runs.
+   * Returns the runs that the job keeps in its history. Finished runs beyond the job's history
+   * limit are left out, and their tasks are removed in {@code tx}.
    */
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
     JobPolicy policy = service.spec().effectiveJob();

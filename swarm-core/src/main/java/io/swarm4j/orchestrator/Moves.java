@@ -313,8 +313,8 @@ final class Moves {
   }
 
   /**
-   * Schedules another attempt to move the tasks whose successor has terminated or was stopped.
-   * Moves for rebalancing are not retried.
+   * Schedules another attempt to move tasks to another node, because their replacement task has
+   * terminated or was stopped. A move that was started to rebalance the swarm is not retried.
    */
   private void ended(Transaction tx, Task successor, Takeover takeover) {
     if (takeover.cause() == Cause.REBALANCE) {

@@ -42,7 +42,8 @@ final class PendingStarts {
   private final Map<TaskId, Set<Start>> byPredecessor = new LinkedHashMap<>();
 
   /**
-   * The old tasks that a replacement is waiting for, and that have not been ordered to stop yet.
+   * The ids of the old tasks that have not been ordered to stop yet. A replacement task is waiting
+   * for each of these tasks to terminate.
    */
   private final Set<TaskId> living = new HashSet<>();
 
@@ -176,8 +177,9 @@ final class PendingStarts {
   }
 
   /**
-   * Checks whether a non-terminal task is on the same node as its successor. The successor must
-   * then wait even while the node is unreachable, because it needs the resources of the old task.
+   * Returns whether the task {@code old} still occupies resources on the node of its replacement
+   * {@code next}. The replacement needs those resources, so it must wait for {@code old} to
+   * terminate even while the node is unreachable.
    */
   static boolean holdsRoomOf(Task old, @Nullable Task next) {
     return next != null && old.holdsNode() && Objects.equals(old.nodeId(), next.nodeId());

@@ -281,8 +281,8 @@ public final class Preemption implements Reconciler {
           || priority(state, task) >= priority) {
         return false;
       }
-      // Counts only ready tasks against the service's limit of unavailable tasks, because the other
-      // tasks are unavailable already.
+      // Each service limits how many of its tasks may be made unavailable. Counts only ready tasks
+      // against this limit, because the other tasks are unavailable already.
       int ready = task.status().isReady() ? 1 : 0;
       int most = spare.computeIfAbsent(service.id(), id -> Takeovers.spare(state, service));
       if (counts.merge(service.id(), ready, Integer::sum) > most) {

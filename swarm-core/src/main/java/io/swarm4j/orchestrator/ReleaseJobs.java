@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the jobs that must complete before a service's update may proceed, one after another.
  *
- * <p>The {@link Hold} stores the number of each job's first run that counts for the update, and
- * starting a run is a write to the same store. A new leader therefore sees the runs that an earlier
- * leader has started, and services that are updated together share one run of a job.
+ * <p>The runs of a job are numbered. For each job, the update's {@link Hold} stores the lowest run
+ * number that the update accepts. Both this number and the started runs are in the replicated
+ * store. A new leader therefore sees the runs that an earlier leader has started, and services that
+ * are updated together share one run of a job.
  */
 final class ReleaseJobs {
   private ReleaseJobs() {}

@@ -36,8 +36,9 @@ import java.util.Set;
  */
 final class Releases {
   /**
-   * The delay before the jobs that precede the update of a stack's service start. The docker CLI
-   * deploys a stack one service at a time, so the new spec of a job may arrive after the service.
+   * How long the update of a service in a stack waits before it starts its pre-update jobs. The
+   * docker CLI deploys a stack one service at a time, so a job's new spec may arrive after the
+   * service's new spec.
    */
   private static final Duration REST_OF_STACK = Duration.ofSeconds(2);
 

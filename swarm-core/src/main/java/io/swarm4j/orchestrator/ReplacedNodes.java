@@ -13,7 +13,10 @@ import io.swarm4j.store.Transaction;
 final class ReplacedNodes {
   private ReplacedNodes() {}
 
-  /** Deletes the node if it has been replaced and is not ready. */
+  /**
+   * Deletes a former manager node if a new cluster member has taken its place and the node's status
+   * is not {@code READY}.
+   */
   static void consider(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     if (node != null

@@ -342,7 +342,10 @@ public final class RestartSupervisor implements Reconciler {
     return true;
   }
 
-  /** Checks whether a task has a successor or is queued for a move. */
+  /**
+   * Returns whether a task is being replaced by a new task, or is queued to be moved to another
+   * node.
+   */
   public boolean isMoving(State state, Task task) {
     return moves.isMoving(state, task);
   }

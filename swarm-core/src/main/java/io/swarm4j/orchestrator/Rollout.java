@@ -79,7 +79,10 @@ final class Rollout {
   private boolean settling;
   private boolean finishing;
 
-  /** Whether all slots have been processed, but no task of the new spec has run yet. */
+  /**
+   * Whether the roll-out is only waiting for the first task with the new spec to run. The roll-out
+   * has then already processed every replica of the service.
+   */
   private boolean unproven;
 
   private boolean ran;

@@ -132,14 +132,16 @@ public final class ServiceWrites {
   }
 
   /**
-   * Starts a rolling replacement of a service's tasks for a new version of a secret or config.
+   * Starts a rolling replacement of a service's tasks, so that they get a new version of a secret
+   * or config.
    *
-   * <p>Unlike an ordinary update, this replacement does not run jobs or wait for canaries or
-   * approval. If an update is already waiting for those, it keeps waiting, and its canaries are
+   * <p>An ordinary update can be configured to wait for jobs, canary tasks or a user's approval
+   * before it replaces tasks. This replacement skips those steps. However, if an update of the
+   * service is already waiting for those steps, that update keeps waiting, and its canary tasks are
    * replaced.
    *
-   * @param spec the service's current spec, in which pinned references already point to the new
-   *     version
+   * @param spec the service's current spec. Where it refers to a specific version of the secret or
+   *     config, the caller has already substituted the new version
    */
   public static Service renew(Transaction tx, Service service, ServiceSpec spec) {
     ServiceSpec renewed = spec.equals(service.spec()) ? forced(spec) : spec;
@@ -266,10 +268,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns a view of the service with the spec that the replacement of {@code old} must run. While
-   * a roll-out is paused, a task that has to move to another node is not updated to the new spec,
-   * because a move is not a step of the roll-out. The current policies still govern how the task
-   * moves.
+   * Returns the service with the spec that the replacement of the task {@code old} must run.
+   *
+   * <p>While a roll-out is paused, a task that has to move to another node keeps its old task spec
+   * and endpoint, because the move is not part of the roll-out. The policies that control the move
+   * still come from the service's current spec.
    */
   static Service forSuccessorOf(Transaction tx, Service service, Task old) {
     if (service.hold() != null) {
@@ -319,8 +322,10 @@ public final class ServiceWrites {
         version == service.previousVersion() && isRollingOut(service)
             ? lastGood(service)
             : kept(service, version);
-    // Marks the spec of a service that a record owns as abandoned too. The record's controller
-    // would otherwise apply the spec again and undo the rollback immediately.
+    // Decides whether to mark the current spec as abandoned, so that applying it again does not
+    // restart its roll-out. This is done for an unfinished update, and for a service that a user's
+    // controller manages. That controller would otherwise apply the spec again and undo the
+    // rollback immediately.
     boolean abandons = wayBack(service) != null || service.meta().owner() != null;
     return tx.put(
         leave(tx, service, earlier, abandons)

@@ -144,9 +144,11 @@ public final class TaskReaper implements Reconciler {
 
   /**
    * Returns whether the task belongs to a removed service and its node is down. Such a task is
-   * deleted without waiting for the node, to release the service's ports, addresses and networks. A
-   * fenced task is kept until it has terminated, because a new service with the same name must wait
-   * for it.
+   * deleted without waiting for the node, to release the service's ports, addresses and networks.
+   *
+   * <p>The result is false for a fenced task that may still be running. A fenced task must never
+   * overlap with its replacement, so a new service with the same name must wait until the task has
+   * terminated.
    */
   private static boolean isGivenUp(Transaction tx, @Nullable Service service, Task task) {
     Node node = PendingStarts.nodeOf(tx, task);

@@ -61,7 +61,9 @@ final class TaskWrites {
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
     if (unmet != null && TaskWaits.isRefused(task)) {
-      return task; // Leaves the task unchanged. Its start is retried once the task has a node.
+      // The scheduler has not found a node for the task, so the task stays unchanged. Starting it
+      // is tried again once it has a node.
+      return task;
     } else if (unmet != null) {
       return tx.put(
           task.withStatus(

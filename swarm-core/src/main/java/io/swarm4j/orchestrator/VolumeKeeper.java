@@ -50,7 +50,10 @@ final class VolumeKeeper implements Reconciler {
   /** The unscheduled tasks of the services that mount node-local volumes. */
   private final Set<TaskId> waiting = new LinkedHashSet<>();
 
-  /** The unscheduled tasks whose binding to a node must be checked again. */
+  /**
+   * The unscheduled tasks for which the required node must be determined again. A task that uses a
+   * local volume is bound to the node that has the volume's data.
+   */
   private final Set<TaskId> unchecked = new LinkedHashSet<>();
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.

@@ -42,8 +42,8 @@ final class ConvergenceStory extends Story {
   }
 
   /**
-   * Adds the image "crashing", whose tasks exit only after the monitoring period of an update has
-   * passed.
+   * Registers the simulated image "crashing", whose tasks fail after eight seconds. That is later
+   * than the period during which a rolling update monitors new tasks for failures.
    */
   static SimulationOptions.Builder images(SimulationOptions.Builder swarm) {
     return swarm.image("crashing", SimulatedImage.exits(Duration.ofSeconds(8), 1));

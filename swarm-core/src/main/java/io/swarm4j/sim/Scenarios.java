@@ -347,7 +347,9 @@ public final class Scenarios {
             String machine = MACHINES.get(chance.nextInt(MACHINES.size()));
             NodeRole role = NodeRole.values()[chance.nextInt(2)];
             plan.at(at, "make " + machine + " a " + role, c -> Users.role(c, machine, role));
-            if (chance.withProbability(0.3)) { // The operator reverts the change a moment later.
+            // Sometimes changes the node to the opposite role within 300 ms, like an operator who
+            // undoes a mistake.
+            if (chance.withProbability(0.3)) {
               Duration then = at.plusMillis(chance.nextInt(300));
               NodeRole other = role == NodeRole.MANAGER ? NodeRole.WORKER : NodeRole.MANAGER;
               plan.at(then, "make " + machine + " a " + other, c -> Users.role(c, machine, other));

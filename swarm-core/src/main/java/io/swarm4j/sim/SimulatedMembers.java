@@ -74,9 +74,9 @@ final class SimulatedMembers {
   }
 
   /**
-   * Returns the addresses to which the DNS names in a cluster member's configuration resolve. A
-   * member that {@link #switchNames} started with an empty disk gets the addresses of the other
-   * such members.
+   * Returns the addresses that a cluster member gets when it resolves the DNS names of all members.
+   * A duplicate member that {@link #switchNames} has started gets the addresses of the duplicates.
+   * Any other member gets the entries of its configured member list.
    */
   List<String> addressesFor(SimulatedMember member) {
     return copies.contains(member)
@@ -98,7 +98,7 @@ final class SimulatedMembers {
   void start(String name) {
     resume(name);
     if (named(name).machine.closing) {
-      // Kills the member, because its graceful shutdown has not finished yet.
+      // The member is still shutting down gracefully, so it is killed before it is started again.
       named(name).kill(false);
     }
     if (!named(name).isUp()) {
@@ -110,9 +110,10 @@ final class SimulatedMembers {
   }
 
   /**
-   * Simulates pointing the cluster members' DNS names at new machines. For each member, a duplicate
-   * with an empty disk is started. The duplicates resolve the names to each other, while the
-   * original members still resolve them to the originals. Does nothing before the swarm is formed.
+   * Simulates a change of the cluster members' DNS names to point at new machines. For each member,
+   * this method starts a duplicate with an empty disk. When a duplicate resolves the names, it gets
+   * the addresses of the duplicates. The original members still get the original addresses. Does
+   * nothing before the swarm is formed.
    *
    * @param withClusterId whether the duplicates are configured with the id of the existing swarm
    */

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
-   * The slot number from which this invariant is not checked, because the swarm does not track the
-   * volumes of a job's slots from this number on.
+   * Only tasks with a slot number below this limit are checked. The swarm does not track the
+   * volumes of a job's tasks with higher slot numbers.
    */
   private static final int MAX_SLOTS = 1_000;
 

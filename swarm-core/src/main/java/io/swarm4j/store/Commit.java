@@ -20,8 +20,9 @@ public record Commit(
     long revision, Instant at, List<Long> requests, List<Change> changes, View before, View after) {
 
   /**
-   * Returns a copy whose views have no change history, so that retaining the commit does not keep
-   * expired history in memory.
+   * Returns a copy of this commit whose {@code before} and {@code after} states do not contain the
+   * swarm's change history. A caller can retain the copy without keeping expired history entries in
+   * memory.
    */
   Commit withoutHistory() {
     return new Commit(

@@ -78,10 +78,11 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Applies an incremental update received from a remote manager. Does nothing while a local store
-   * is followed.
+   * Applies an incremental update from a remote manager to this copy of the swarm's state. The
+   * update is ignored while this copy gets its updates from a manager in the same process; see
+   * {@link #follow}.
    *
-   * @param revision the revision of the manager's state
+   * @param revision the revision of the remote manager's state
    */
   public synchronized void change(long revision, List<StoreObject> puts, List<Id> deletes) {
     if (source != null) {

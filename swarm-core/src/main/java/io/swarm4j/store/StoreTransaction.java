@@ -177,7 +177,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   private void requireRoom(int bytes) {
     if (bytes == 0) {
-      // Skips the check for the common case of an object without secret, config or record content.
+      // Skips the size check if the written object holds no secret, config or record data, which is
+      // the common case.
       return;
     }
     Check.of("request")

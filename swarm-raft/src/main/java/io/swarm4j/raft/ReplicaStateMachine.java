@@ -314,13 +314,14 @@ final class ReplicaStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Returns whether an entry can be applied to a state of the given revision. The entry must have
-   * the next revision, and must have been proposed in the term in which Raft appended it.
+   * Returns whether a log entry can be applied to the state with the given revision. The entry's
+   * revision must be {@code revision + 1}. The term stored in the entry must also equal the Raft
+   * term in which the entry was appended.
    *
    * @param at the entry's position in the Raft log
-   * @throws io.swarm4j.store.CorruptDataException if the entry builds on an existing state but the
-   *     replica is empty. This means that the first snapshot, which holds the group's initial
-   *     state, is missing
+   * @throws io.swarm4j.store.CorruptDataException if the state is empty although the entry's
+   *     revision is greater than 1. This means that the first snapshot, which holds the Raft
+   *     group's initial state, is missing
    */
   static boolean follows(LogEntry entry, TermIndex at, long revision, Path folder) {
     boolean ofItsTerm = entry.term() == at.getTerm();

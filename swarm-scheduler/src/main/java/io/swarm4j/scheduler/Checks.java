@@ -126,7 +126,12 @@ final class Checks {
     return true;
   }
 
-  /** Returns the weighted sum of all scores of a node, or NaN if a scorer failed. */
+  /**
+   * Returns the weighted sum of the scores that the custom scorers give to a node, or NaN if a
+   * scorer failed.
+   *
+   * @param slot the node's index in the {@link NodeTable}
+   */
   double score(TaskGroup group, int slot) {
     return extensions.scorers.isEmpty() ? 0 : extensions.score(group, view.of(group, slot));
   }

@@ -73,7 +73,10 @@ final class FailureLog {
     return recent.get(slot);
   }
 
-  /** Returns the number of recent failures on each node, keyed by {@link NodeTable} slot. */
+  /**
+   * Returns the number of recent task failures on each node. The key is the node's index in the
+   * {@link NodeTable}.
+   */
   IntCounts byNode() {
     return recent;
   }

@@ -43,7 +43,10 @@ final class NodeTable {
   private @Nullable PortCounts[] ports = new PortCounts[0];
   private int[] held = new int[0];
 
-  /** The unreserved CPU of each node in nano-CPUs, indexed by slot. */
+  /**
+   * The unreserved CPU of each node, in billionths of a CPU. The array index is the number that
+   * this table has assigned to the node.
+   */
   long[] freeCpu = new long[0];
 
   long[] freeMemory = new long[0];
@@ -153,7 +156,10 @@ final class NodeTable {
     return slotCount++;
   }
 
-  /** Adds or updates a node. Returns its slot, or -1 if nothing changed that affects placement. */
+  /**
+   * Adds or updates a node, and returns the node's index in this table. Returns -1 instead if the
+   * update changes nothing that affects the placement of tasks.
+   */
   int put(Node node) {
     int slot = claimSlot(node.id());
     Node before = nodes[slot];

@@ -6,7 +6,10 @@ package io.swarm4j.scheduler;
  * tasks of the service, its total tasks, and its pseudo-random position.
  */
 final class Rank {
-  /** The largest task count or node position that a rank can represent. */
+  /**
+   * The largest value of the 19-bit fields of a rank. These fields hold a node's two task counts
+   * and its position in the tie-breaking order.
+   */
   static final int MAX_COUNT = (1 << 19) - 1;
 
   static final int MAX_FAILURES = 63;

@@ -169,9 +169,10 @@ public final class Rebalancer implements Reconciler {
   }
 
   /**
-   * Updates the moves in progress for a changed task.
+   * Updates the sets of tasks that are being moved between nodes, after one task has changed. A
+   * move is complete when its replacement task becomes ready.
    *
-   * @param isMoved whether this rebalancing created the task as the successor of another task
+   * @param isMoved whether the changed task is a replacement that this rebalancing has created
    * @return 1 if the change completes a move, and 0 otherwise
    */
   private int follow(Change change, Task task, boolean isMoved, Transaction tx) {

@@ -23,8 +23,8 @@ abstract class Rule {
   static final int URGENT = 1000;
 
   /**
-   * The number of the scheduler filter (see {@link Checks}) that is reported as the cause when this
-   * rule is required and rejects a node.
+   * The number of the scheduler filter in {@link Checks} to which this rule belongs. If this rule
+   * is required and rejects a node, that filter is reported as the cause.
    */
   final int check;
 
@@ -201,9 +201,9 @@ abstract class Rule {
   }
 
   /**
-   * A soft placement rule that draws this service's tasks to the tasks of another service that has
-   * an affinity to it. It prefers locations that have a task of the other service, but no task of
-   * this service.
+   * A soft placement rule that applies the affinity of another service in reverse. If service A
+   * wants to run near service B, this rule applies to B. It makes B prefer the nodes or zones that
+   * have a task of A but no task of B.
    */
   static final class Missed extends Rule {
     private final Presence waiting;

@@ -97,7 +97,11 @@ final class TaskGroup {
   /** The tasks of this group that are waiting for a node, or null if there are none. */
   @Nullable WaitingTasks waiting;
 
-  /** Provides cached sets of suitable nodes, which task groups with equal requirements share. */
+  /**
+   * Provides the set of nodes that meet a task group's constraints, and the set of nodes that have
+   * enough free resources for one of its tasks. The sets are cached, and task groups with equal
+   * requirements share them.
+   */
   interface Sets {
     NodeSet.Shared nature(TaskGroup group);
 

@@ -18,8 +18,8 @@ final class Topology {
   private long seen;
 
   /**
-   * Creates the mapping for an attribute such as {@code node.labels.zone}. The attribute's prefix
-   * is case-insensitive.
+   * Creates a topology that groups the nodes by the value of an attribute, such as {@code
+   * node.labels.zone}. The attribute's prefix, such as {@code node.labels}, is case-insensitive.
    */
   Topology(NodeTable table, String attribute) {
     this.table = table;

@@ -66,7 +66,8 @@ record ContainerMeter(Path root, String id, long pid, boolean countsConnections)
       String[] parts = membership.split(":", 3);
       int at = parts[2].indexOf(id);
       if (at >= 0) {
-        // Cut the path after the container's own cgroup, which may have child groups.
+        // Truncates the path after the segment that contains the container's id. The process may be
+        // in a child of the container's cgroup.
         int end = parts[2].indexOf('/', at);
         String path = parts[2].substring(1, end < 0 ? parts[2].length() : end);
         for (String controller : parts[1].split(",", -1)) {

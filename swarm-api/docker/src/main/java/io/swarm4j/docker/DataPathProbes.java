@@ -66,7 +66,10 @@ final class DataPathProbes {
     /** Returns the address to which other nodes send overlay traffic for this node. */
     Ip advertised();
 
-    /** Returns the host's own address, which differs from the advertised address behind NAT. */
+    /**
+     * Returns the IP address that is configured on this host. If the host is behind NAT, this
+     * differs from the address to which other nodes send their traffic.
+     */
     Ip local();
 
     /** Sends a datagram without blocking. The datagram may be lost. */

@@ -288,7 +288,8 @@ public final class DockerRuntime implements Runtime {
         return;
       }
       switch (action) {
-        case "start" -> {} // Ignores the event, because this runtime started the container itself.
+        // A start event needs no action, because this runtime started the container itself.
+        case "start" -> {}
         case "destroy" -> container.gone(id);
         case "die" -> container.died(EngineWatch.exitCode(event));
         default -> container.poll();

@@ -68,8 +68,10 @@ final class GuestEndpoints {
   }
 
   /**
-   * Returns the names of a container's swarm networks. Each name is mapped to the task for which
-   * the endpoint was added, or to an empty value if the container was created with that endpoint.
+   * Returns a map whose keys are the names of the swarm networks to which a standalone container is
+   * connected. If a network was connected after the container's creation, the value is the id of
+   * the placeholder task that represents this connection in the swarm. If the container was created
+   * with the network, the value is empty.
    */
   private static Map<String, Optional<TaskId>> places(InspectContainerResponse container) {
     // Read the raw JSON, because docker-java drops the driver options.

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class GuestLabels {
   private GuestLabels() {}
 
-  /** Returns the labels for the standalone container that a task represents. */
+  /**
+   * Returns the labels for a standalone container, such as one started with {@code docker run}. The
+   * swarm tracks such a container through a placeholder task, whose id is stored in the labels.
+   */
   static Map<String, String> of(String owner, TaskId task) {
     return Map.of(ContainerLabels.OWNER, owner, GuestServices.LABEL, task.toString());
   }

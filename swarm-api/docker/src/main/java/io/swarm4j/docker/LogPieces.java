@@ -112,9 +112,10 @@ final class LogPieces {
   }
 
   /**
-   * Returns whether the bytes received so far may be the last piece of a long line. The {@code
-   * local} log driver omits that piece's terminator, so only a pause in the stream shows that the
-   * line is complete.
+   * Returns whether the bytes received so far may complete a long log line, although no line
+   * terminator has arrived. The engine splits a long line into pieces, and the {@code local} log
+   * driver omits the terminator after the last piece. Only a pause in the stream then shows that
+   * the line is complete.
    */
   boolean mayBeAtLineEnd() {
     return goesOn && timed;

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Removes the timestamps that Podman inserts in the middle of log lines. Podman puts a timestamp
  * before each chunk that it reads from the program, even if the chunk starts within a line.
  *
- * <p>A timestamp that the program itself has printed is kept if it is earlier than the timestamp of
- * its chunk, or much later.
+ * <p>The program itself may also print timestamps in the same format. A timestamp within a line is
+ * kept as program output if it is earlier than Podman's preceding timestamp, or more than ten
+ * minutes later.
  */
 final class PodmanLines {
   private static final Pattern TIME =
@@ -24,8 +25,9 @@ final class PodmanLines {
           "(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}(?:Z|[+-]\\d\\d:\\d\\d)) ");
 
   /**
-   * The longest plausible pause between two chunks of one line. A later timestamp is assumed to be
-   * part of the program's output.
+   * The longest plausible time between two chunks of one log line. If a timestamp inside a line
+   * exceeds the previous chunk's timestamp by more than this, the program is assumed to have
+   * printed it, and it is kept.
    */
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 

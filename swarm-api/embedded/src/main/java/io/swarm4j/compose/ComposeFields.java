@@ -46,7 +46,10 @@ final class ComposeFields {
     return section.isNull() ? empty(section, vocabulary) : of(section, vocabulary);
   }
 
-  /** Returns a section that has no keys and is located at the given value. */
+  /**
+   * Returns an empty section of a compose file. Errors about the section are reported at the file
+   * position of {@code section}.
+   */
   static ComposeFields empty(Value section, Vocabulary vocabulary) {
     return new ComposeFields(section, vocabulary);
   }

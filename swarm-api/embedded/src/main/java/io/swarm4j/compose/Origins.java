@@ -28,8 +28,9 @@ final class Origins {
   }
 
   /**
-   * Returns whether the given position is the fallback that is used for fields without a position
-   * of their own.
+   * Returns whether {@code place} is the position of the whole section in the compose file. An
+   * error in a spec field is reported at that position if no more precise position is known for the
+   * field.
    */
   @SuppressWarnings("ReferenceEquality") // Equal values can stand at different places.
   boolean isWhole(Value place) {

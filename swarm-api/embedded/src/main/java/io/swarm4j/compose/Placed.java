@@ -17,8 +17,9 @@ record Placed<T>(T spec, Value at) {
   }
 
   /**
-   * Adds a spec to the map, unless the spec is null. A duplicate is dropped with a warning, or is
-   * an error in strict mode.
+   * Adds a spec and its position in the compose file to the map, unless the spec is null. If the
+   * map already has an equal spec, the new one is ignored with a warning. In strict mode, the
+   * warning is an error.
    */
   static <T> void add(Map<T, Value> placed, @Nullable T spec, Value at) {
     if (spec != null && placed.putIfAbsent(spec, at) != null) {

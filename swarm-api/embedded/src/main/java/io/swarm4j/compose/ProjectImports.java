@@ -257,8 +257,10 @@ final class ProjectImports {
   }
 
   /**
-   * Applies {@code change} to each item of the list under {@code list}, for the short syntax, and
-   * to the value under {@code key} in each item, for the long syntax.
+   * Returns a copy of {@code node} in which {@code change} has been applied to every item of the
+   * list named {@code list}. Compose allows an item to be a scalar (short syntax) or a mapping
+   * (long syntax). The function is therefore applied both to the item itself and to the item's
+   * value for {@code key}.
    */
   private static Yaml inEach(Yaml node, String list, String key, UnaryOperator<Yaml> change) {
     return under(

@@ -335,8 +335,9 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
   }
 
   /**
-   * Returns the value of an entry of this mapping. A scalar keeps its own position, and a list or
-   * mapping gets the position of its key.
+   * Returns the value of one entry of this YAML mapping, with the file position at which its errors
+   * are reported. For a scalar, that is the position of the scalar itself. For a list or mapping,
+   * it is the position of the entry's key.
    */
   Value child(String key, Yaml.Entry entry) {
     Mark where = entry.value() instanceof Yaml.Scalar ? entry.value().mark() : entry.mark();

@@ -45,8 +45,9 @@ final class HistoryReader implements AutoCloseable {
   private final Swarm swarm;
   private final Loop loop;
 
-  // These fields cache the history up to the given revision, and are accessed only on the loop.
-  // Marks are ordered oldest first, and events newest first.
+  // The following fields cache the history entries up to the value of the revision field, and are
+  // accessed only on the loop. The marks are the entries shown on the dashboard's timeline, oldest
+  // first. The events are ordered newest first.
   private final ArrayDeque<HistoryEntry> marks = new ArrayDeque<>();
   private List<ObjectNode> events = List.of();
   private long revision;

@@ -76,9 +76,11 @@ final class KnownPorts {
   private final Map<InetSocketAddress, String> given = new ConcurrentHashMap<>();
 
   /**
-   * Creates the translator for one task.
+   * Creates an instance that translates the host names and ports in one task's arguments and
+   * environment variables.
    *
-   * @param named whether to replace host names with addresses even if each task has its own address
+   * @param named true to always replace host names with IP addresses; false to replace them only if
+   *     all tasks share 127.0.0.1
    */
   KnownPorts(TaskContext context, ProcessImages.Entry image, boolean named) {
     this.context = context;

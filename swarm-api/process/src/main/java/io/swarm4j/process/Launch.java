@@ -95,8 +95,8 @@ final class Launch {
     String given = all.get("PORT");
     boolean asked = given != null && given.contains("${port}");
     String port = ports.toListenOn(asked ? null : given, extension.hasOwnNetwork());
-    // A Java program from a Compose file may choose its own default port when PORT is absent, so
-    // PORT is not added unless the service or image sets it.
+    // Does not add the PORT variable for a Java program from a Compose file, unless the service or
+    // image sets it. Without the variable, such a program can choose its own default port.
     boolean unasked =
         given == null && extension.hasOwnNetwork() && ComposeProject.includes(context.service());
     if (port != null && !asked && !unasked) {

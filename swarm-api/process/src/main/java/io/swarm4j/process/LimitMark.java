@@ -26,7 +26,10 @@ final class LimitMark {
       Executables.find("prlimit", Path.of("/"), Executables.PATH)
           .filter(any -> ProcFs.residentSetLimit("self").endsWith(" unlimited"));
 
-  /** Returns the resource limit, as a decimal number, that encodes the given process marker. */
+  /**
+   * Hashes the string that identifies a task's processes to a large decimal number. The number is
+   * set as the resident set size limit of these processes, so that they can be found later.
+   */
   static String of(String mark) {
     UUID hash = UUID.nameUUIDFromBytes(mark.getBytes(StandardCharsets.UTF_8));
     return Long.toString(LOWEST | (hash.getLeastSignificantBits() & (LOWEST - 1)));

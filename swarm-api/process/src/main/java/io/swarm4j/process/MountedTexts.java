@@ -98,7 +98,8 @@ final class MountedTexts {
   }
 
   /**
-   * Writes a translated copy of the file, unless the translation changes nothing. The copy's folder
+   * Writes a copy of a mounted file in which the container's host names and paths are replaced with
+   * those of this machine. No copy is written if there is nothing to replace. The copy's folder
    * gets links to the other files in the original's folder, because scripts often refer to files
    * next to them.
    */

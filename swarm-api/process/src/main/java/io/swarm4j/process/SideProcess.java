@@ -72,8 +72,8 @@ final class SideProcess {
     }
     Process process = builder.get().start();
     if (!leader.isAlive()) {
-      // Ends the new process here, because the task has exited and its cleanup may have run before
-      // this process existed.
+      // The task's main process has already exited, so the new process is ended here. The task's
+      // cleanup may have run before the new process existed, and would then have missed it.
       end(process);
     }
     if (terminal != null) {

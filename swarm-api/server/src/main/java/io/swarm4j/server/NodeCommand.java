@@ -317,8 +317,8 @@ public class NodeCommand implements Callable<Integer> {
     if (entry != null && entry.join != null) {
       builder.managers(List.of(entry.join.get(1)));
     }
-    // Sets the failover time even if it is null. Null selects Docker's timing, and overrides the
-    // different default that the builder has with --members.
+    // Sets the failover time even if it is null, which selects Docker's timeouts. Without this
+    // call, the builder would use a different default when --members is given.
     builder.failover(failover);
     Consumer<SwarmNodeBuilder> members = members();
     if (members != null) {

@@ -23,8 +23,9 @@ final class Systemd {
     if (journal == null) {
       return false;
     }
-    // Compare the stream itself, because a terminal that systemd has started inherits the variable
-    // but has a different output.
+    // Checks that standard output has the device and inode that JOURNAL_STREAM names. The variable
+    // alone is no proof, because a terminal that systemd has started inherits it but writes its
+    // output elsewhere.
     try {
       Map<String, Object> output = Files.readAttributes(Path.of("/proc/self/fd/1"), "unix:dev,ino");
       return journal.equals(output.get("dev") + ":" + output.get("ino"));

@@ -28,12 +28,13 @@ public interface Relays {
   void covers(TaskId task);
 
   /**
-   * Declares that a task's traffic does not pass through fault-injecting relays, but that its
-   * runtime knows the possible destinations of that traffic.
+   * Registers the addresses to which a task may connect without passing through the fault-injecting
+   * relays. A runtime calls this method if it cannot redirect the task's traffic, but knows the
+   * possible destinations.
    *
-   * @param destinations supplies the addresses that the task was given or is connected to, each
-   *     with the reason why it is listed. Port 0 stands for any port. The supplier blocks while the
-   *     task runs
+   * @param destinations supplies the addresses that were passed to the task or to which the task is
+   *     connected. Each address is mapped to the reason why it is listed. Port 0 stands for any
+   *     port. The supplier blocks while the task runs
    */
   void calls(TaskId task, Supplier<Map<InetSocketAddress, String>> destinations);
 

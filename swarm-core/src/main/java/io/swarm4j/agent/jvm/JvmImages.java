@@ -61,9 +61,9 @@ public final class JvmImages {
   }
 
   /**
-   * Returns a fault for each probe in the spec that names a command or callback which the image
-   * does not have. Returns no faults for an unregistered image, because its tasks cannot start
-   * anyway.
+   * Returns a validation error for each health probe in the spec that the image cannot run. Such a
+   * probe names a command or callback that the image does not have. The list is empty if the image
+   * is not registered, because its tasks cannot start anyway.
    *
    * @param callbacks the names of the health callbacks that are available to all images
    */

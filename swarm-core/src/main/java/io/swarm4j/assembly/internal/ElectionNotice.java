@@ -23,7 +23,8 @@ public record ElectionNotice(Store store, LongConsumer agent, BooleanSupplier aw
 
   @Override
   public void lost() {
-    // Nothing to do, because the dispatcher closes the agents' sessions.
+    // The agent needs no notification, because a manager that loses its leadership closes the
+    // connections of all agents.
   }
 
   @Override

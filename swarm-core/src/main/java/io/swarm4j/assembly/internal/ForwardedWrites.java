@@ -64,8 +64,9 @@ final class ForwardedWrites implements Reconciler {
   private final AppliedRequestIds applied;
 
   /**
-   * The ids of recently rejected requests. A duplicate must be rejected too, because its sender has
-   * already continued without that write.
+   * The ids of the forwarded writes that this leader has recently rejected. If a copy of such a
+   * write arrives later, it must be rejected too, because the follower already treats the write as
+   * not applied.
    */
   private final Set<Long> refused = new LinkedHashSet<>();
 
@@ -176,7 +177,11 @@ final class ForwardedWrites implements Reconciler {
     return true;
   }
 
-  /** Returns whether a transaction has removed a record and then created one of the same name. */
+  /**
+   * Returns whether {@code made} is a new record rather than an update of the stored record {@code
+   * present}. This is the case if the forwarded transaction deleted the record and then created
+   * another record with the same name.
+   */
   private static boolean isCreatedAgain(@Nullable StoreObject present, StoreObject made) {
     return present != null
         && (!present.meta().createdAt().equals(made.meta().createdAt())

@@ -91,8 +91,8 @@ public final class ReadBarrier implements AutoCloseable {
         .get()
         .whenComplete(
             (done, failure) ->
-                // Completes the attempt on the loop, which first applies the commits that are
-                // already queued.
+                // Handles the result on the manager's loop, so that the commits that are already
+                // queued there are applied before the waiting reads continue.
                 manager.loop().execute(() -> answered(round, deadline, failure)));
   }
 

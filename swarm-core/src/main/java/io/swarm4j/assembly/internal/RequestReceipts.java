@@ -95,8 +95,9 @@ public final class RequestReceipts {
   static long horizon(State state) {
     Supplier<Optional<StoredRecord>> read =
         () -> Optional.ofNullable(Confinement.whole(state).record(HORIZON.id()));
-    // Does not record this read for validation, because the leader itself compares its horizon with
-    // the base revision of every forwarded write.
+    // Keeps this read out of the transaction's read set. If a follower forwards the transaction,
+    // the leader need not validate this read. The leader always compares its own value with the
+    // revision on which a forwarded write is based.
     StoredRecord horizon =
         (state instanceof Transaction tx ? ReadSet.unrecorded(tx, read) : read.get()).orElse(null);
     return horizon == null ? 0 : ByteBuffer.wrap(horizon.value().bytes()).getLong();
@@ -114,8 +115,9 @@ public final class RequestReceipts {
   }
 
   /**
-   * Returns the error for a request whose outcome is unknown, because the stored record that it was
-   * applied (its receipt) may have been deleted.
+   * Returns the exception for a request that may or may not have taken effect. The swarm stores a
+   * receipt for each applied request, but deletes old receipts. A missing receipt therefore does
+   * not always prove that the request was not applied.
    */
   static OutcomeUnknownException outcomeUnknown() {
     return new OutcomeUnknownException(

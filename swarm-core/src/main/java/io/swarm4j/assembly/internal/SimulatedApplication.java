@@ -4,9 +4,9 @@ import io.swarm4j.model.NodeDescription;
 import java.time.Duration;
 
 /**
- * Describes the application that the members of a simulated cluster run. A simulation that supports
- * declared workers (singletons, shards and jobs that an application declares in code) implements
- * this interface, because the core module cannot depend on them.
+ * Describes the application that the members of a simulated cluster run. The application declares
+ * singletons, shards and jobs in its code. The core module cannot depend on the classes for these
+ * features, so a simulation that supports them implements this interface.
  */
 public interface SimulatedApplication {
   /** The image of the application's scheduled job, without a tag. */

@@ -32,7 +32,7 @@ public record Standing(
      * cannot use the swarm yet.
      */
     FORMING,
-    /** The member is a voter in a swarm that all members have joined. */
+    /** The member is a voting Raft member of the swarm, and has seen all other members join. */
     FORMED
   }
 

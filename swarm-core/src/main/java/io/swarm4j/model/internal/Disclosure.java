@@ -95,9 +95,10 @@ public final class Disclosure {
           "ExecStarted.taskName");
 
   /**
-   * The additional record components that a task's error message may quote. Clients receive that
-   * error together with the task's spec, and the error is of little use without, for example, the
-   * path that the runtime did not find.
+   * The spec fields whose values may appear in a task's error message, in addition to those in
+   * {@link #SHOWN}. A client receives the error together with the task's spec, so it sees these
+   * values anyway. The error would be of little use without them, for example without the path that
+   * the runtime did not find.
    */
   private static final Set<String> QUOTED_IN_TASK_ERRORS =
       Set.of(

@@ -298,8 +298,9 @@ public final class DurableLog implements Log {
   }
 
   /**
-   * Returns the data keys for decrypting stored data. Unlike {@link #keys()}, this never creates
-   * keys, because new keys would overwrite the remaining key files.
+   * Returns the keys for decrypting the stored log entries and snapshots. Unlike {@link #keys()},
+   * this method fails instead of creating new keys if a key file is missing. Creating keys would
+   * overwrite the key files that still exist.
    */
   private synchronized Keys existingKeys() {
     if (keys == null) {

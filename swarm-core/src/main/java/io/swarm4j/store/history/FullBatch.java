@@ -26,8 +26,8 @@ final class FullBatch {
   }
 
   /**
-   * Returns the estimated size of this batch of commits, in units of the space that one task update
-   * takes in the change history.
+   * Returns the estimated space that this batch of commits takes in the change history. A weight of
+   * 1 corresponds to the size of one task update.
    */
   int weight() {
     return weight;

@@ -59,7 +59,9 @@ final class PackedSteps {
     return bytes;
   }
 
-  /** Returns the commits, oldest first. The result is never empty. */
+  /**
+   * Returns the history commits that this batch contains, oldest first. The list is never empty.
+   */
   List<Step> read() {
     Steps present = steps;
     return present == null ? Objects.requireNonNull(stored).read() : present.each();

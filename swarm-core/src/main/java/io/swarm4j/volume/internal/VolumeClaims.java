@@ -194,7 +194,9 @@ public final class VolumeClaims {
      * recorded on another node, that record is kept.
      */
     ASSIGNED,
-    /** The task has started. The volumes of its slot are now recorded on the task's node. */
+    /**
+     * The task has started, so the store records the task's node as the location of its volumes.
+     */
     STARTED,
     /**
      * The task is still running after a newer task of its slot has finished. The slot's volumes are

@@ -172,8 +172,8 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns a message that names the node on which a volume's data stayed when its task moved to
-   * another node, such as {@code volume data stayed on node w1}.
+   * Returns a message for a task that has moved to another node without the data of its volume. For
+   * a volume named {@code data}, an example is {@code volume data stayed on node w1}.
    */
   public static String leftBehind(Volume.Claim claim) {
     return "volume " + claim.source() + " stayed on node " + claim.formerHome();

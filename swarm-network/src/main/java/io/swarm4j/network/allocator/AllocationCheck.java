@@ -105,8 +105,8 @@ public final class AllocationCheck {
     networks.add(NetworkLookup.ingress(state));
     for (NetworkAttachmentSpec wish : state.specOf(task).task().networks()) {
       if (wish.address() != null) {
-        // Returns false for a task that needs a fixed address, because that address may be in use
-        // although others are free.
+        // The task requests a specific address, which may be in use although the network has other
+        // free addresses. The task may therefore have a valid reason to wait.
         return false;
       }
       networks.add(NetworkLookup.find(state.in(task.scope()), wish.network()));

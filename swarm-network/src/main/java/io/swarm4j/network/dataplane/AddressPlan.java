@@ -146,7 +146,10 @@ public final class AddressPlan implements AutoCloseable {
     return ports;
   }
 
-  /** Returns whether this plan has an address block. It is false for {@link #none()}. */
+  /**
+   * Returns whether a block of local IP addresses is reserved for the swarm. The result is false
+   * for {@link #none()}.
+   */
   public boolean isLeased() {
     return block != null;
   }
@@ -188,8 +191,8 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Returns the range from which overlay networks get their subnets, or an empty list if this plan
-   * has no address block.
+   * Returns the address range from which overlay networks get their subnets. The list is empty if
+   * this plan has no block of local addresses to divide, as with {@link #none()}.
    */
   public List<Subnet> overlays() {
     return block == null ? List.of() : List.of(new Subnet(block.first(), OVERLAYS_PREFIX));

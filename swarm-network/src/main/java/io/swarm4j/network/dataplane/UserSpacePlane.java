@@ -343,9 +343,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Cuts the connections that did not drain in time, once their task has terminated. They stay open
-   * until then, so that a program that has received its stop signal can still tell clients on
-   * persistent connections to reconnect elsewhere.
+   * Closes the load balancer's remaining connections to a task if the task has terminated. These
+   * are the connections that were still open when the time for draining them ran out. They stay
+   * open while the task is stopping, so that its program can tell clients on persistent connections
+   * to reconnect elsewhere.
    */
   private void cutIfEnded(TaskId id) {
     Task task = view.task(id);
@@ -527,9 +528,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Closes all listeners and connections. Task stops that wait for their withdrawal from the
-   * balancer are allowed to proceed. This method blocks, so it must not be called on the plane's
-   * loop.
+   * Closes all listeners and connections. A stopping task normally waits until the load balancer
+   * has stopped sending it traffic, and this method ends all such waits. This method blocks, so it
+   * must not be called on the data plane's event loop.
    */
   @Override
   public void close() {

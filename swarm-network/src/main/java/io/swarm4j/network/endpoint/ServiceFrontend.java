@@ -47,7 +47,10 @@ public record ServiceFrontend(
     HOST,
     /** One port of a virtual address, on which at least one task listens. */
     VIRTUAL,
-    /** A virtual address with all of its ports, for data planes that balance by address alone. */
+    /**
+     * All ports of a service's virtual IP address. This kind is for load balancers that choose a
+     * backend by the destination address alone, regardless of the port.
+     */
     ADDRESS
   }
 

@@ -334,8 +334,9 @@ public final class AddressPool {
   }
 
   /**
-   * Takes the next never-used address into use by advancing {@link #fresh}, and returns whether
-   * that address is free.
+   * Advances {@link #fresh} past the next address that this pool has never handed out, and returns
+   * whether that address is free. The address is not free if it is excluded from the pool or
+   * already has an owner.
    */
   private boolean openNext() {
     int offset = fresh++;

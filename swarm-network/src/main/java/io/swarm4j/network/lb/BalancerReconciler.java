@@ -286,8 +286,9 @@ final class BalancerReconciler {
   }
 
   /**
-   * The identity of a listening socket. For port 0 it includes the frontend's id, so that each
-   * frontend gets its own socket.
+   * The key that identifies a listening socket. Port 0 requests any free port, so two frontends
+   * that use it must not share a socket. For port 0, {@code owner} is therefore the frontend's id.
+   * For other ports it is empty.
    */
   private record Bind(Protocol protocol, InetSocketAddress address, String owner) {
     static Bind of(Frontend frontend, InetSocketAddress address) {

@@ -36,7 +36,8 @@ import java.util.regex.Pattern;
  */
 final class DnsBench {
   private static final int NAMES = 10_000;
-  private static final int FIRST_PORT = 15_353; // The port is below the ephemeral range.
+  // The benchmark uses ports below the operating system's ephemeral port range.
+  private static final int FIRST_PORT = 15_353;
   private static final int SECONDS = 3;
   private static final Pattern COMPLETED = Pattern.compile("Queries completed:\\s+(\\d+)");
   private static final Pattern LOST = Pattern.compile("Queries lost:\\s+(\\d+)");

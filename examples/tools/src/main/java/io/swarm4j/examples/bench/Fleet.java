@@ -131,10 +131,12 @@ final class Fleet implements AutoCloseable {
   }
 
   /**
-   * Connects a worker to a manager, or rejects the attempt while this process has a backlog of
-   * earlier attempts. Real machines handle their handshakes in parallel, but here thousands would
-   * queue on two threads and all time out. Attempts that are waiting for a manager do not count
-   * toward the backlog.
+   * Connects a simulated worker node to a manager. Throws an exception instead if this process's
+   * network threads are still busy with too many earlier connection attempts.
+   *
+   * <p>Real machines perform their handshakes in parallel, but here thousands of handshakes would
+   * queue on two threads and all time out. An attempt that is only waiting for the manager's reply
+   * does not count toward the limit.
    */
   private Managers.Link attempt(Managers remote, Consumer<ToNode> receiver, Runnable closed) {
     if (backlog.get() >= MAX_BACKLOG) {

@@ -101,7 +101,10 @@ final class Flags {
           "--placement-pref-rm spread=node.labels.zone",
           "--constraint-rm node.role==manager");
 
-  /** Invalid options that the docker CLI passes on, so that the swarm must reject them. */
+  /**
+   * Invalid command-line options that the docker CLI does not reject itself. They reach the swarm,
+   * which must reject them.
+   */
   static final List<String> MISTAKES =
       List.of(
           "--limit-memory 1m",

@@ -294,8 +294,8 @@ final class ClusterRun implements AutoCloseable {
         order(other, "demote " + name);
         Instant end = Instant.now().plus(failover);
         while (!other.ask("remove " + name).startsWith("OK") && Instant.now().isBefore(end)) {
-          // Retries after a pause, because the removal is rejected while the member still counts as
-          // ready.
+          // Waits before retrying the removal. The swarm refuses to remove a node while that node's
+          // status is still ready.
           Thread.sleep(20);
         }
       }

@@ -179,7 +179,8 @@ final class FencedResource {
   private void overlaps(boolean afterPause, List<String> found) {
     parts.forEach(
         (part, holders) -> {
-          // Of the lease holders with a higher fencing token, this is the one that started first.
+          // The loop visits the lease holders in descending order of their fencing tokens. This
+          // variable is the holder that began writing earliest among those visited so far.
           Holder next = null;
           for (Holder holder : holders.descendingMap().values()) {
             if (next != null

@@ -69,7 +69,7 @@ final class ManagerProcess implements AutoCloseable {
           }
         }
       } catch (IOException killed) {
-        // Treat this like the end of the process's output.
+        // Treats a read error like the end of the process's output.
       }
       ended = true;
       waiting.values().forEach(asked -> asked.complete(ENDED));

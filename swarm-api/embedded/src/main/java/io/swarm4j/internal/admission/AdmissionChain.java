@@ -103,7 +103,10 @@ public final class AdmissionChain implements AutoCloseable {
    */
   private record Verdict(Proposal admitted, VerdictBasis basis) {}
 
-  /** Runs a request in a transaction, and discards the request's writes if it throws. */
+  /**
+   * Executes a function in a store transaction, and returns a stage for the outcome. If the
+   * function throws an exception, its writes are discarded.
+   */
   public interface Runner<T, R> extends Function<Function<Transaction, T>, CompletionStage<R>> {}
 
   public AdmissionChain(SwarmOptions options, NetworkAccess planes, Loop timers) {
@@ -263,9 +266,9 @@ public final class AdmissionChain implements AutoCloseable {
     private final Set<Proposal> reviewed = ConcurrentHashMap.newKeySet();
 
     /**
-     * Whether to check before the commit that the state which the admission hooks read is
-     * unchanged. Built-in hooks need no check, because they run within the transaction that
-     * commits.
+     * Whether the reads of the admission hooks are validated before the commit. The validation
+     * ensures that the objects that the hooks read have not changed since. Built-in hooks do not
+     * need it, because they run inside the transaction that is committed.
      */
     private volatile boolean validates = !links.areBuiltIn();
 
@@ -343,8 +346,9 @@ public final class AdmissionChain implements AutoCloseable {
             checked.computeIfAbsent(
                 verdict.basis(),
                 basis -> {
-                  // Adds the hooks' reads to the transaction, because a write that a follower
-                  // forwards depends on them too.
+                  // Adds the queries that the admission hooks made to the transaction's read set.
+                  // If a follower forwards the write, the leader must also check that the results
+                  // of these queries are unchanged.
                   ReadSet.addTo(tx, basis.reads());
                   return basis.holdsIn(state, specsOnly);
                 });

@@ -85,8 +85,8 @@ record Proposal(
     Specified latest = after == null ? before : after;
     Object old = before == null ? null : before.spec;
     Object wanted = after == null ? null : after.spec;
-    // Excludes a joining node from review, because its join token admits it rather than the
-    // admission hooks.
+    // The admission hooks do not review the creation of a node, because the node's join token
+    // authorizes it to join.
     boolean joins = before == null && change.after() instanceof Node;
     if (latest != null && !joins && !Objects.equals(old, wanted)) {
       all.add(new Proposal(caller, scope, latest.kind, latest.name, old, wanted));

@@ -82,8 +82,8 @@ public final class Readmission {
   }
 
   /**
-   * Returns whether a secret or config is the next version of its name, or version 1 if the name is
-   * new.
+   * Returns whether a new secret or config has the expected version number. That number is one more
+   * than the latest stored version with the same name, or 1 if the name is not in use.
    */
   private static boolean follows(State state, VersionedPayload made) {
     String name = made.which().name();

@@ -81,8 +81,9 @@ public final class SpecValidator {
   }
 
   /**
-   * Allows mounts of cluster volumes if the application has configured their locations for the
-   * scheduler. Returns this validator.
+   * Makes this validator accept mounts of cluster volumes, unless {@code volumes} is {@code
+   * ClusterVolumes.NONE}. The application uses {@code volumes} to tell the scheduler where its
+   * cluster volumes are located. Returns this validator.
    */
   public SpecValidator knowing(ClusterVolumes volumes) {
     clusterVolumes = !ClusterVolumes.NONE.equals(volumes);

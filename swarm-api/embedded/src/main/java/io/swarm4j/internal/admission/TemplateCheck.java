@@ -182,9 +182,9 @@ public final class TemplateCheck {
     }
 
     /**
-     * Returns the sample result of an {@code env}, {@code config} or {@code secret} call in a
-     * template. A secret yields a fixed value, because the outcome of the check must not depend on
-     * its content.
+     * Returns the value of an {@code env}, {@code config} or {@code secret} call for the trial
+     * expansion that validates a template. A secret always yields {@code "1"}, because the result
+     * of the validation must not depend on the secret's content.
      */
     @Override
     public @Nullable String call(Call call) {

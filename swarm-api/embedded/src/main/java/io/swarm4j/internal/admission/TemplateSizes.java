@@ -79,8 +79,9 @@ final class TemplateSizes {
   private final Map<Call, Long> lookUps = new HashMap<>();
 
   /**
-   * The size of the largest possible result of each lookup function. It is used when the name to
-   * look up is computed rather than a literal.
+   * Maps each lookup function of templates to the size of the largest value that it can return.
+   * This size is assumed when a template computes the function's argument, so that the actual value
+   * is not known in advance.
    */
   private final Map<String, Long> largest = new HashMap<>();
 
@@ -351,8 +352,9 @@ final class TemplateSizes {
   }
 
   /**
-   * Returns the size of a text in UTF-8. An unpaired surrogate counts as two bytes, because a
-   * template can join it with another surrogate.
+   * Returns the size of a text in UTF-8, in bytes. Every surrogate character counts as two bytes,
+   * which is half of the size of a surrogate pair. This includes unpaired surrogates, because a
+   * template can concatenate two of them to form a pair.
    */
   private static long bytes(String text) {
     long bytes = 0;

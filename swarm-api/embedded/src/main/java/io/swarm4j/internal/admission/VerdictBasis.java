@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The state that the admission hooks have read during one review of a request. Their decisions are
- * valid only while that state is unchanged.
+ * Records the queries that the admission hooks made while they reviewed a request. The hooks'
+ * decisions remain valid only while these queries have the same results.
  *
- * <p>The hooks see the state after the request, but each execution of a request generates new ids
- * and versions. The hooks' queries are therefore compared on the states before the request. The
- * changes of the request itself are compared through {@link Proposal}.
+ * <p>A request is executed again after its review, and each execution generates new ids and
+ * versions. The states after two executions therefore differ even if nothing else has changed. For
+ * this reason the queries are compared on the states before the executions, although the hooks saw
+ * the state afterwards. The request's own changes are compared separately, through {@link
+ * Proposal}.
  *
  * @param before the state on which the reviewed execution of the request began
  */

@@ -408,8 +408,9 @@ final class JobCall {
   }
 
   /**
-   * Fails this job call and removes it from the job's queue, because the swarm is about to close.
-   * Does nothing if the call's run has already started.
+   * Fails this request to run a job, because the swarm is about to close. The request is also
+   * removed from the job's queue of waiting requests. Does nothing if the requested run has already
+   * started.
    */
   private CompletionStage<?> close() {
     if (iteration == 0 && result.completeExceptionally(new UnavailableException(Host.CLOSED))) {
@@ -420,8 +421,9 @@ final class JobCall {
   }
 
   /**
-   * Removes this call from the job's queue if its run has not started yet. A run that has started
-   * continues without its caller until the call's deadline.
+   * Withdraws this request to run a job if it is still waiting in the job's queue. If the requested
+   * run has already started, the run continues until the request's deadline, although the caller no
+   * longer waits for it.
    */
   private void leaveQueue() {
     if (!result.isDone() && iteration == 0) {

@@ -76,8 +76,8 @@ public final class OptimisticUpdates {
     try {
       return update.read().apply(host.known());
     } catch (SwarmException unknownHere) {
-      // Treats the spec as unknown and lets the leader decide, because the object may not have been
-      // replicated to this manager yet.
+      // Returns null for an unknown spec, because the object may not have been replicated to this
+      // manager yet. The leader then decides whether the update is valid.
       return null;
     }
   }

@@ -95,8 +95,8 @@ public record StacksApi(Host host) implements Stacks {
     } catch (InvalidSpecException more) {
       return refused.with(more.faults());
     } catch (SwarmException notNow) {
-      // Reports the errors in the compose file, which are more useful to the caller than this
-      // failure.
+      // The additional validation against the swarm's state could not run. Reports the errors
+      // already found in the compose file, which are more useful to the caller than this exception.
       return refused;
     }
     return refused;

@@ -33,8 +33,8 @@ public record Tally(
     int wanted, int running, int completed, int givenUp, boolean changing, Instant steadyAt) {
 
   /**
-   * The default time that a task must have been running before it counts as running. A program that
-   * fails immediately on startup does so within this time, even on a busy machine.
+   * The default time for which a task must stay up before it is counted as running. The time is
+   * long enough for a program that crashes on startup to exit, even on a busy machine.
    */
   public static final Duration MOMENT = Duration.ofMillis(300);
 

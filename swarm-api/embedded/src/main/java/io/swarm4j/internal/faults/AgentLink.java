@@ -46,7 +46,8 @@ final class AgentLink implements Managers.Link {
     this.onBreak = onBreak;
     this.watcher =
         () -> {
-          // Check for a reset right now, because the fault may have ended before the loop runs.
+          // Checks immediately whether an injected fault resets this connection. The fault may
+          // already have ended when the event loop handles the change.
           boolean reset = rules.resets(node, manager);
           loop.execute(() -> rulesChanged(reset));
         };

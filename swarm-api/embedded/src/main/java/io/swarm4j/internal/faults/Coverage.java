@@ -53,9 +53,9 @@ final class Coverage {
   }
 
   /**
-   * Returns the reason why the task's traffic would escape the given fault rules, or an empty
-   * optional if the rules reach it. A task that has not started is not checked, because it has had
-   * no chance to request relays.
+   * Returns the reason why injected network faults would not affect a task's traffic, or an empty
+   * optional if they would. A fault affects only the traffic that passes through a relay. A task
+   * that has not started is not checked, because it has had no chance to request relays.
    */
   Optional<String> gap(List<Rule> rules, LocalTask task) {
     View view = views.get();

@@ -106,8 +106,9 @@ final class TaskRelays implements BackendRelays {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException undecided) {
-      // The relay keeps connecting. If the destination refuses later, the relay resets the caller's
-      // connection.
+      // It is not known yet whether the destination accepts the connection, so the relay keeps
+      // connecting in the background. If the destination refuses later, the relay resets the
+      // caller's connection.
     }
     return call(result -> result.complete(RelayPort.single(loop, relay).address()));
   }

@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Implements {@link History} by rewinding the current state through the commits that are stored
- * with it.
+ * Implements {@link History}. The swarm's state includes a record of its recent commits, and this
+ * class reconstructs earlier states by undoing these commits, newest first.
  */
 public record HistoryApi(Present host) implements History {
 
@@ -39,7 +39,8 @@ public record HistoryApi(Present host) implements History {
   @FunctionalInterface
   private interface End {
     /**
-     * Returns whether the search can stop before the next commit is undone.
+     * Returns whether the search through the history can stop. The search goes backward in time by
+     * undoing one commit after another.
      *
      * @param next the commit that would be undone next
      * @param past the state immediately after that commit

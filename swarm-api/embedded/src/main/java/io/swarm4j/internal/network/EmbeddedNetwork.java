@@ -180,9 +180,11 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Returns whether an address can be given to clients as the address of a task. Without a data
-   * plane, the address would lead nowhere or to another program. Under virtual time any address is
-   * accepted, because no connection is ever opened.
+   * Returns whether a task's address is reachable, so that service discovery may give it to
+   * clients. An address is reachable if it is local to this machine, or if a node's runtime
+   * provides the networking for tasks. Any other address would lead nowhere or to an unrelated
+   * program. In a simulation with virtual time, every address is accepted, because no connection is
+   * ever opened.
    */
   private boolean isHeld(Ip address) {
     return addresses.holds(address)

@@ -71,8 +71,8 @@ public final class DryRun implements AutoCloseable {
   private static final Duration HORIZON = Duration.ofDays(7);
 
   /**
-   * How long before a drain's deadline the simulation pauses to see which tasks have not left the
-   * node. This margin is shorter than any delay that a plan waits for.
+   * The dry run of a node drain pauses this long before the drain's deadline, to record which tasks
+   * are still on the node. The value is shorter than any of the delays that the dry run simulates.
    */
   private static final Duration MOMENT = Duration.ofMillis(10);
 

@@ -45,9 +45,12 @@ public final class ControllerCall {
   private final long seed;
 
   /**
-   * The call's own event loop under virtual time, or null under real time. While a controller waits
-   * under virtual time, unrelated code runs on its thread, and this loop distinguishes the
-   * controller from that code.
+   * The event loop that runs this invocation of the controller in a simulation with virtual time,
+   * or null under real time.
+   *
+   * <p>A simulation runs unrelated code on the controller's thread while the controller waits. The
+   * thread therefore does not show whether the controller is the running code, but the current loop
+   * does.
    */
   private final @Nullable Loop virtual;
 

@@ -178,8 +178,9 @@ public final class TransactCall {
   }
 
   /**
-   * Handles an exception from the user's function. The exception is reported only if the snapshot
-   * was up to date. Otherwise the function runs again.
+   * Handles an exception that the application's transaction function has thrown. The function may
+   * have failed only because it read an outdated snapshot of the state. The exception is therefore
+   * passed to the caller only if the snapshot was up to date. Otherwise the function runs again.
    */
   private void failed(Draft draft, Throwable failure, boolean current) {
     if (current) {

@@ -147,10 +147,12 @@ public final class WorkerImages {
     }
 
     /**
-     * The stop hook of a job run, which signals the stop and then waits for the job's code to
-     * return. A task is interrupted only after its stop hooks, so waiting gives the code its full
-     * grace period. Code that returned because of an interrupt could not be distinguished from code
-     * that finished.
+     * Tells the job's code that it should stop, and then waits for the code to return. This method
+     * runs as the task's stop hook.
+     *
+     * <p>The runtime interrupts a task only after its stop hooks have finished, so the wait gives
+     * the code its full grace period. After an interrupt, there would be no way to tell whether the
+     * code returned because it had finished its work.
      */
     private void letFinish(Thread code) {
       ending.countDown();

@@ -75,8 +75,9 @@ public record Access(
   }
 
   /**
-   * Confines an operator's swarm to the default scope. Docker commands select objects by name and
-   * label, so they must not match the objects of tenants.
+   * Restricts an administrator's {@code Swarm}, which sees the objects of all tenants, to the
+   * objects that belong to no tenant. Docker commands select objects by name and label, and could
+   * otherwise match a tenant's objects. A tenant's {@code Swarm} is returned unchanged.
    */
   private static Swarm confined(Swarm swarm) {
     return swarm.scope().isEmpty() ? swarm.scopes().open(Scope.DEFAULT) : swarm;

@@ -159,7 +159,8 @@ public final class Endpoint implements AutoCloseable {
           .thenCompose(newest -> routes.answer(request, newest.asImplied(), granted, caller));
     }
     Request plain = request.withoutFirstSegment();
-    // A versioned ping checks that the node's container engine supports the version too.
+    // For a path such as /v1.41/_ping, also checks that the node's container engine supports the
+    // requested API version.
     if (plain.segments().equals(List.of("_ping"))) {
       return access
           .newest()

@@ -57,7 +57,9 @@ public record TaskContainers(
           && !containers.isHere(task)
           && !access.mayMeanEngines("containers", reference);
     } catch (SwarmException unknown) {
-      return false; // Let the node's container engine try to resolve the reference.
+      // The swarm could not resolve the container's name or id, so the node's own container engine
+      // gets to try.
+      return false;
     }
   }
 

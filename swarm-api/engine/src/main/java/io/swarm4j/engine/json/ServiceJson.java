@@ -26,8 +26,9 @@ public final class ServiceJson {
     }
     node.set("Endpoint", EndpointJson.endpoint(service, view));
     UpdateStatus status = service.updateStatus();
-    // If the client resent an unchanged spec, omit the status of the previous, finished update.
-    // Otherwise, the client could conclude that its own update was rolled back.
+    // Omits the status of a finished update if the client's latest request only repeated the
+    // current spec. That status belongs to an earlier update, and could make the client conclude
+    // that its own request was rolled back.
     boolean over = status != null && (isOver(status.state()) || service.spec().mode().isJob());
     if (status != null && !(service.repeated() && over)) {
       node.set("UpdateStatus", status(status));

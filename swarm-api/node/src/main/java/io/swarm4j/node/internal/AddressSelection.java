@@ -38,8 +38,9 @@ public record AddressSelection(
   }
 
   /**
-   * Returns a copy in which the options of {@code init} or {@code join} override the specified
-   * addresses. Call {@link #settle} on the result to choose concrete addresses.
+   * Returns a copy in which the addresses given to {@code init} or {@code join} override those that
+   * the user specified earlier. Call {@link #settle} on the copy to choose the concrete addresses
+   * that the node will use.
    */
   public AddressSelection with(EntryOptions options) {
     return new AddressSelection(inUse, named.with(options), configured, link);
@@ -226,8 +227,9 @@ public record AddressSelection(
   }
 
   /**
-   * Parses properties that were written by {@link #text}. Earlier versions saved only the addresses
-   * that the user had specified, and that format is accepted too.
+   * Parses a node's saved addresses from properties that {@link #text} has written. The format of
+   * earlier Swarm4J versions, which contains only the addresses that the user specified, is
+   * accepted too.
    */
   static AddressSelection read(Properties file) {
     NodeAddresses inUse = read(file, "");

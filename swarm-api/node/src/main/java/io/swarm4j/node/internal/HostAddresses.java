@@ -81,7 +81,9 @@ record HostAddresses(
 
   static @Nullable String source(HostPort peer) {
     try (DatagramSocket route = new DatagramSocket()) {
-      route.connect(peer.resolve()); // Connecting a UDP socket sends no packet.
+      // Lets the operating system choose the source address for reaching the peer. Connecting a UDP
+      // socket does this without sending a packet.
+      route.connect(peer.resolve());
       InetAddress source = route.getLocalAddress();
       return source.isAnyLocalAddress() ? null : source.getHostAddress();
     } catch (IOException noRoute) {

@@ -97,8 +97,8 @@ public interface TaskExtension extends AutoCloseable {
   /**
    * Called when the task's main process has started.
    *
-   * @param limit the value of the resident set size limit that marks all of the task's processes on
-   *     Linux
+   * @param limit a number that identifies the task's processes on Linux. The runtime sets it as
+   *     their resident set size limit, which child processes inherit and Linux does not enforce
    */
   default void started(Process leader, String limit) {}
 

@@ -5,12 +5,14 @@ import io.swarm4j.time.Time;
 import java.util.Map;
 
 /**
- * The resources that all program tasks of a node share.
+ * The resources that are shared by all tasks of a node that run local programs.
  *
- * @param peers the networks of the swarm's programs in this JVM, keyed by each of their addresses
- * @param disks the files that outlive tasks, shared by all nodes of the swarm in this JVM
- * @param mountPoints the links that represent mounts inside volumes, shared by all nodes of the
+ * @param peers the network state of each running program in this JVM's swarm, keyed by each of the
+ *     program's IP addresses
+ * @param disks the files that are kept from a task to its replacement, shared by all nodes of the
  *     swarm in this JVM
+ * @param mountPoints the symbolic links that emulate a mount whose target lies inside a volume,
+ *     shared by all nodes of the swarm in this JVM
  */
 record ProgramHost(
     Time time,

@@ -304,8 +304,8 @@ final class ProgramTask implements TaskExtension {
   }
 
   /**
-   * Returns a copy of the variables in which {@code PORT} defaults to an empty string. The image's
-   * commands may use the port placeholder even if the task has no port.
+   * Returns a copy of the environment variables, with {@code PORT} set to an empty string if it is
+   * absent. This lets the image's commands refer to the port even if the task has none.
    */
   private static Map<String, String> withPort(Map<String, String> env) {
     Map<String, String> all = new HashMap<>(env);

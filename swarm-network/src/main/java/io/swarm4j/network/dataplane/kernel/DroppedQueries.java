@@ -29,8 +29,9 @@ final class DroppedQueries {
   /** Returns the nft commands that add the sets and chains to the host's table. */
   static List<String> create() {
     List<String> commands = new ArrayList<>(note(ASKED, BEFORE_FILTERS, 60));
-    // The entries of this set live one second longer, so that they never expire before the matching
-    // entries of the set above.
+    // Entries in the HEARD set expire one second later than those in the ASKED set. A query that
+    // passed the firewall therefore never appears only in ASKED, where it would look like a dropped
+    // query.
     commands.addAll(note(HEARD, BEHIND_FILTERS, 61));
     return commands;
   }

@@ -128,7 +128,7 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     return changes;
   }
 
-  /** Returns the changes that remove all rules and chains of the node. */
+  /** Returns the iptables commands that delete all rules and chains that this node has added. */
   List<String> removal() {
     List<String> changes = new ArrayList<>();
     chains.keySet().forEach(chain -> place(chain, List.of(), 0, changes));

@@ -15,11 +15,12 @@ final class FlowTimeouts {
   private static final int HALF_CLOSED = 86_400;
 
   /**
-   * The timeouts that remove a closed connection to a published port from connection tracking after
-   * one second, instead of up to two minutes.
+   * The conntrack timeouts for closed connections to a published port. They make the kernel forget
+   * such a connection after one second, instead of up to two minutes.
    *
-   * <p>When a container exits, the Docker Engine deletes its tracked connections by client address
-   * and port. That would cut off a client that has reused its port in the meantime.
+   * <p>When a container exits, the Docker Engine deletes the container's conntrack entries by
+   * client address and port. If a client has reused the port of a closed connection that is still
+   * tracked, the engine would cut off the client's new connection too.
    */
   private static final String ENDED = ", time_wait : 1, close : 1";
 

@@ -71,9 +71,10 @@ final class ForeignPorts {
   }
 
   /**
-   * Returns a port mapping that forwards the port on 127.0.0.1 to itself, so that the host program
-   * that listens there keeps receiving its traffic. This works because a mapping for a specific
-   * address takes precedence over a mapping for all addresses.
+   * Returns a forwarding rule that sends the traffic for a port on 127.0.0.1 to that same address
+   * and port. A host program that listens there thus keeps its traffic when a service publishes the
+   * port on all addresses. This works because a rule for a specific address takes precedence over a
+   * rule for all addresses.
    */
   private static PublishedPort toLocalhost(PublishedPort port) {
     List<Target> itself = List.of(new Target(LOCALHOST, port.port()));

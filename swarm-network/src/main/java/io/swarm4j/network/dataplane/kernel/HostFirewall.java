@@ -9,14 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the iptables rules that overlay networks need on a host. A packet that iptables drops
- * stays dropped, whatever the swarm's nftables tables say. {@link FilterTable} computes the rules
- * and their positions. All methods block.
+ * Maintains the iptables rules that let the traffic of overlay networks pass on a host. The swarm's
+ * own nftables tables cannot do this, because they cannot accept a packet that iptables drops.
+ * {@link FilterTable} computes the rules and their positions. All methods block.
  *
- * <p>A Docker Engine drops packets that are forwarded to containers, and packets from bridges on
- * which it has no containers. An engine with the nftables back end is configured through the
- * options of its networks instead. A firewall such as ufw drops the queries that containers send to
- * the DNS server on their bridge.
+ * <p>Two kinds of software drop this traffic. A Docker Engine drops packets that are forwarded to
+ * containers, and packets from bridges on which it has no containers. A firewall such as ufw drops
+ * the queries that containers send to the DNS server on their bridge.
+ *
+ * <p>A Docker Engine that uses nftables instead of iptables is not handled here. It is configured
+ * through the options of its networks.
  */
 final class HostFirewall {
   private static final Logger log = LoggerFactory.getLogger(HostFirewall.class);

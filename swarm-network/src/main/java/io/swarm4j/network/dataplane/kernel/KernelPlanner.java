@@ -118,9 +118,9 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the container ports to which programs of the host connect. These are the ports behind
-   * the Docker Engine's port proxy, and the ports through which the node's DNS server reaches the
-   * Docker Engine's resolver in a container.
+   * Returns the container addresses and ports to which programs on the host connect directly. The
+   * Docker Engine's port proxy connects to the ports that the engine publishes. The node's DNS
+   * server connects to the engine's DNS resolver inside a container.
    */
   private Set<Target> called(State state, List<LocalTask> tasks) {
     Set<Target> called = new HashSet<>();
@@ -146,8 +146,8 @@ final class KernelPlanner {
   }
 
   /**
-   * Records that the task's container was connected to the task's network only after the container
-   * was created. A null {@code container} removes the record.
+   * Records the container of a task for the case that the container already existed when it was
+   * connected to the task's network. Pass null as {@code container} to remove the record.
    */
   void know(TaskId task, @Nullable Latecomer container) {
     latecomers.compute(task, (id, before) -> container);

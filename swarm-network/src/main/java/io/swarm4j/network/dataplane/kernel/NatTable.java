@@ -211,9 +211,10 @@ record NatTable(
           + " fib saddr type != local masquerade";
 
   /**
-   * The suffix in the names of maps for weighted entries, as in {@code vip100random}. These entries
-   * choose a slot at random, because round robin would give an endpoint its whole share of
-   * connections in a row.
+   * The name suffix of the nftables maps that balance connections by weight, as in {@code
+   * vip100random}. In such a map, each backend fills a number of consecutive entries in proportion
+   * to its weight. An entry is chosen at random, because round robin would send a backend its whole
+   * share of connections in a row.
    */
   private static final String RANDOM = "random";
 

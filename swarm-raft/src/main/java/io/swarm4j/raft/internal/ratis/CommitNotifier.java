@@ -74,10 +74,11 @@ public final class CommitNotifier implements AutoCloseable {
   }
 
   /**
-   * Starts the notifier. Commits are ignored until this method is called.
+   * Starts sending early heartbeats to the Raft followers that do not know the latest commit index.
+   * Commits are ignored until this method is called.
    *
-   * @param ownLoop the loop on which followers are checked; it is closed together with this
-   *     notifier
+   * @param ownLoop the event loop that checks whether a follower needs a heartbeat; it is closed
+   *     together with this notifier
    */
   public void begin(Loop ownLoop) {
     loop = ownLoop;

@@ -128,11 +128,12 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
   }
 
   /**
-   * Returns how long ago a majority last confirmed this member as the leader in its term. During a
-   * membership change, a majority of the previous members is required too.
+   * Returns the time since a majority of the Raft group last acknowledged this member as the leader
+   * of its term. During a membership change, both the old and the new members must have such a
+   * majority.
    *
-   * <p>The time is measured from when the acknowledged entries or heartbeat were sent, because a
-   * reply may have been delayed while this process was suspended.
+   * <p>The time counts from when the leader sent the acknowledged entries or heartbeat, not from
+   * when the reply arrived. A reply may have been delayed while this process was suspended.
    */
   public Duration unconfirmedFor(Map<RaftPeerId, Long> millisOfFollowers) {
     Map<RaftPeerId, Long> millis = new HashMap<>(millisOfFollowers);

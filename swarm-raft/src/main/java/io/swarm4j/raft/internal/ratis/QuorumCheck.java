@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuorumCheck {
   /**
-   * The last log entry that the pre-votes claim. It is older than every real entry, so a pre-vote
-   * is never granted and never resets an election timer.
+   * The last log position that this class puts into its Raft pre-vote requests. The requests serve
+   * only to learn the terms of the other members. This position is older than every real entry, so
+   * no member grants the pre-vote or resets its election timer.
    */
   private static final TermIndex NO_LOG = TermIndex.valueOf(0, 0);
 

@@ -68,8 +68,8 @@ final class Bandwidth {
               + " later");
     }
     Runnable release = hold(whole.body().length);
-    // The stream never starts if the client has disconnected, so a timer releases the bytes in that
-    // case.
+    // Starts a timer that releases the bytes reserved for this response if streaming never begins.
+    // That happens when the client has already disconnected.
     AtomicBoolean started = new AtomicBoolean();
     loop.schedule(STALL_TIMEOUT, releaseUnless(started, release));
     return new Response.Streamed(

@@ -55,8 +55,9 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private static final int MAX_AT_WORK = (int) HeapShare.of(48 << 20, 2, 512);
 
   /**
-   * The maximum time that a request waits for a concurrency permit. The request then runs without a
-   * permit, so that blocked requests cannot stall it indefinitely.
+   * The maximum time that a tenant's request waits when too many other requests are being
+   * processed. After this time the request runs despite the concurrency limit, so that blocked
+   * requests cannot stall it indefinitely.
    */
   private static final Duration TURN_TIMEOUT = Duration.ofSeconds(10);
 

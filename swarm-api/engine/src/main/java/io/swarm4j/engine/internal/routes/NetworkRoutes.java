@@ -75,7 +75,8 @@ public final class NetworkRoutes {
             .filter(network -> filters.matches("name", network.name()))
             .filter(network -> filters.labels("label", network.spec().labels()))
             .filter(network -> filters.is("scope", "swarm"))
-            // Docker also treats the ingress network as custom.
+            // Every swarm network has the type "custom" rather than "builtin". As in Docker, this
+            // includes the ingress network.
             .filter(network -> filters.is("type", "custom"))
             .filter(
                 network ->

@@ -100,10 +100,10 @@ public final class PeerSearch {
   }
 
   /**
-   * Handles the addresses that another manager has sent for itself. The addresses are used only
-   * while this manager knows of no leader.
+   * Records the addresses at which the manager {@code caller} says that it can be reached. They are
+   * ignored if this manager currently knows a leader.
    *
-   * @return this manager's own addresses
+   * @return this manager's own addresses, as the reply to the caller
    */
   public ManageRequest called(NodeId caller, ManageRequest there) {
     HostPort.parse(there.address());

@@ -178,7 +178,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   }
 
   /**
-   * Returns the object without the parts that are {@linkplain #hidden withheld} from the worker.
+   * Returns the object in the form that is sent to the worker node. A node object loses its
+   * attachments to networks that the worker is not on. The cluster object loses its overlay
+   * encryption keys if the worker is on no encrypted network.
    */
   StoreObject restrict(StoreObject object) {
     if (object instanceof Node node) {

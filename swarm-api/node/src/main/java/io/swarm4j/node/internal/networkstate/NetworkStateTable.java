@@ -181,9 +181,9 @@ final class NetworkStateTable {
   }
 
   /**
-   * Returns a cached batch with those objects of a checksum bucket that every worker node receives.
-   * Objects are divided into buckets by id. The batch is meant for a worker that has no objects in
-   * this bucket yet.
+   * Returns the objects in one bucket that are sent to every worker node. The network state is
+   * divided into buckets by object id, and each bucket has a checksum. The returned batch is
+   * cached, and is meant for a worker that has no objects of this bucket yet.
    */
   ObjectBatch commonBucket(int bucket) {
     return commonBuckets.computeIfAbsent(

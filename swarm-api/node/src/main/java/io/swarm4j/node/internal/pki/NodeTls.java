@@ -291,8 +291,8 @@ public final class NodeTls {
   private static final class JudgedLater extends Judge {
     @Override
     void judge(X509Certificate[] chain) {
-      // Accepts every certificate, so that the handshake succeeds and a rejected caller can be told
-      // the reason.
+      // Accepts every certificate, so that the TLS handshake succeeds. The peer is authenticated
+      // afterwards, when it can be sent the reason for a rejection.
     }
   }
 

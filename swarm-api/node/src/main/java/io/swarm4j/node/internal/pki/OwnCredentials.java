@@ -64,7 +64,7 @@ public final class OwnCredentials implements NodeTls.Source {
         credentials.certificate().verify(candidate.getPublicKey());
         return Certificates.fingerprint(candidate.getPublicKey());
       } catch (java.security.GeneralSecurityException another) {
-        // Another certificate is the issuer, so the loop tries the next one.
+        // This candidate did not sign the node's certificate, so the loop tries the next candidate.
       }
     }
     return "";

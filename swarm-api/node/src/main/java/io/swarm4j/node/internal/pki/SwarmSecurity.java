@@ -82,8 +82,9 @@ public record SwarmSecurity(Host host, Time time) {
   }
 
   /**
-   * Returns the swarm's authority with a rotation to {@code next} in progress. A rotation to the
-   * current root certificate is rejected.
+   * Returns a copy of the swarm's certificate authority in which the rotation to the root
+   * certificate of {@code next} has begun. Throws an exception if that certificate is already the
+   * current root.
    */
   private Authority begun(CertificateAuthority next) {
     Authority begun = RootChange.begin(authority(), next, time);

@@ -47,16 +47,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The user-space data plane of one machine in a swarm that spans several machines.
+ * Carries the network traffic of tasks in user space for one machine of a swarm that spans several
+ * machines.
  *
- * <p>Tasks have loopback addresses, which cannot be reached from another machine. One process on
- * each machine therefore listens on the addresses of the remote tasks, and relays each connection
- * to the task's node. If no manager on this machine already does so, that process also opens the
- * virtual IPs and published ports. Relaying needs no kernel configuration, but carries only TCP and
- * adds a hop through each node process.
+ * <p>Tasks have loopback addresses, which cannot be reached from another machine. One node process
+ * on each machine therefore listens on the addresses of the remote tasks, and relays each
+ * connection to the task's node. That process also listens on the virtual IPs and published ports,
+ * unless a manager on this machine already does so. Relaying needs no kernel configuration, but
+ * carries only TCP and adds a hop through each node process.
  *
  * <p>This class owns the node's {@link RelayServer} and {@link RelayClient}, and the machine's load
- * balancer if this process runs it. It polls the network state on its own {@code -machine} loop.
+ * balancer if this process runs it. It polls the network state on its own event loop, whose name
+ * ends in {@code -machine}.
  */
 public final class HostDataPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostDataPlane.class);
@@ -68,8 +70,8 @@ public final class HostDataPlane implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(100);
 
   /**
-   * The offset of the relay port from the listen port. The two preceding ports serve the node API
-   * and the Raft log.
+   * The number that is added to the node's listen port to get the port of its relay server. The
+   * listen port itself serves the node API, and the next port serves Raft replication.
    */
   private static final int PORTS_BEFORE = 2;
 

@@ -158,8 +158,9 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .handler(new Nothing());
-    // Connect on the socket's event loop, so that the handler is installed before any data is read.
-    // When a task closes its socket, epoll reads all remaining data even if no read was requested.
+    // Connects from the socket's event loop, so that the handler for incoming data is installed
+    // before any data is read. Disabling auto-read is not enough, because the epoll transport reads
+    // all remaining data as soon as the task closes its socket.
     loop.execute(() -> incoming.open(bootstrap.connect(target)));
     return incoming;
   }

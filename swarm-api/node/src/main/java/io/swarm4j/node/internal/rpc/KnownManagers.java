@@ -62,8 +62,8 @@ public final class KnownManagers {
   }
 
   /**
-   * Adds a fallback address that a manager has reported for itself. The address is discarded when
-   * this node next opens a session.
+   * Adds a fallback address for connecting to a manager. The manager itself has reported this
+   * address. The address is discarded as soon as a leader accepts this node's connection.
    */
   public synchronized void suggest(NodeId manager, String address) {
     suggested.put(manager, address);

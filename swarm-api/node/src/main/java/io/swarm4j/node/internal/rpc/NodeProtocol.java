@@ -318,19 +318,20 @@ public final class NodeProtocol {
   }
 
   /**
-   * A follower's request that the leader commit the changes which the follower has computed on its
-   * own replica of the state.
+   * Asks the leader to commit changes that a follower has computed. The follower ran a client's
+   * request on its own replica of the state, which may be outdated. The versions and reads in this
+   * message let the leader detect that.
    *
    * @param base the revision of the state from which the changes were computed
    * @param changes the computed changes, as a log entry with the revision {@code base + 1}
-   * @param expected the version of the object that each change replaces, or 0 if there is no such
-   *     object; the puts come first, followed by the deletes
-   * @param number the id that distinguishes this request from all others; it stays the same when
-   *     the request is resent
-   * @param premises the versions of everything that a user's transaction has read, or null if the
-   *     request is not such a transaction
-   * @param reads the reads that the request has made; a follower of an earlier version sends none,
-   *     and a leader of an earlier version ignores them
+   * @param expected for each written or deleted object, the version that the follower saw, or 0 if
+   *     the object did not exist; the written objects come first
+   * @param number the unique id of this request; it stays the same when the request is resent
+   * @param premises the versions of everything that an application's transaction has read, or null
+   *     if the request is not such a transaction
+   * @param reads the queries that the client's request made, each with a digest of its result. A
+   *     follower with an earlier Swarm4J version sends none, and a leader with an earlier version
+   *     ignores them
    */
   public record WriteRequest(
       long base,

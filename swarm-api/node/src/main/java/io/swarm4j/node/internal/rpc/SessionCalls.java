@@ -179,8 +179,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private void say(ToNode message) {
       say(new FromManager.Says(message));
       if (message instanceof ToNode.Registered) {
-        // Subscribe only after the registration, because the node would time out if that response
-        // were queued behind a large state.
+        // Starts sending the swarm's state only after the confirmation of the node's registration.
+        // If the confirmation were queued behind a large state, the node would time out while
+        // waiting for it.
         subscribe();
       }
     }

@@ -71,8 +71,13 @@ public final class StateChecksums {
   }
 
   /**
-   * Applies a message to a worker's checksums. Returns null if a leader cannot resume from the
-   * worker's state, which is the case after a message in the older format.
+   * Updates the checksums of a worker node's network state with a message from the manager, and
+   * returns the updated checksums. After a reconnect, the leader uses the checksums to send only
+   * the parts of the state that differ.
+   *
+   * <p>Returns null if the checksums are unknown. This is the case after a {@code
+   * FromManager.Reachable} message, which is the older format for state updates and carries no
+   * hashes.
    *
    * @param before the current checksums, which are modified in place, or null if there are none
    */
