@@ -51,8 +51,8 @@ final class ScalingController implements Controller {
   private static final double TOLERANCE = 0.1;
 
   /**
-   * The fraction of a task that is treated as measurement error, so that it does not cause another
-   * replica to be added.
+   * The tolerance for measurement error, which is subtracted from the required replica count before
+   * rounding up. For example, a load that needs 3.04 tasks results in 3 replicas, not 4.
    */
   private static final double NOISE = 0.05;
 
@@ -191,8 +191,11 @@ final class ScalingController implements Controller {
   }
 
   /**
-   * The load samples of one service since the last long gap. The methods are synchronized because
-   * controller calls from two leadership terms can overlap.
+   * The recent load samples of one service. The controller starts a new instance if no sample has
+   * been taken for {@link #MAX_PAUSE}.
+   *
+   * <p>The methods are synchronized, because a controller call from an earlier leadership term may
+   * still be running when a call of the new term begins.
    */
   private static final class Observation {
     private final ServiceId service;

@@ -40,7 +40,7 @@ public interface LogStorage extends AutoCloseable {
       lines = List.copyOf(lines);
     }
 
-    /** Creates a batch that does not follow any evicted lines. */
+    /** Creates a batch for a read that has lost no lines to eviction. */
     public Batch(List<LogLine> lines, long next) {
       this(lines, next, false);
     }

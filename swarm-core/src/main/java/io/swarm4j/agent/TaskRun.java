@@ -189,8 +189,8 @@ final class TaskRun {
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();
     if (isFenced() && isOver() && known.state().isTerminal()) {
-      // Abandons the task without reporting its end. The container that the agent found at startup
-      // has exited, but it may be a copy of a container that still runs on another machine.
+      // Stops tracking the task without reporting that it has exited. This machine may be a copy of
+      // another machine, on which the original container is still running.
       abandon();
       return;
     }

@@ -137,12 +137,13 @@ final class FormerTiming {
   }
 
   /**
-   * Returns the longest time for which a task that is missing from the recovered state can keep
-   * running under its lease (its time-limited permission to run).
+   * Returns how long a fenced task may keep running if the state was recovered and no longer
+   * contains the task. A fenced task runs only under a lease, which is a time-limited permission
+   * from the leader.
    *
-   * <p>In the worst case, the task's node renews the lease at the last moment, is ordered to stop
-   * the task, and uses the whole grace period. The result is positive even if no known service uses
-   * leases, because a whole service may have been lost.
+   * <p>In the worst case, the task's node renews the lease at the last moment, is then ordered to
+   * stop the task, and uses the whole grace period. The result is positive even if no known service
+   * is fenced, because the recovery may have lost a whole service.
    */
   private static Duration longestLostLease(State state) {
     NodeTiming timing = NodeTiming.of(state.cluster().spec());

@@ -239,8 +239,8 @@ final class Leases {
     View view = store.view();
     Duration beat = NodeTiming.of(view.cluster().spec()).heartbeat();
     Duration left =
-        // If the task is missing from the view, it has not been committed yet, so its lease is
-        // checked again after one heartbeat period.
+        // Waits another heartbeat period if the lease's task is not in the view, because the write
+        // that creates the task has not been committed yet.
         view.task(lease.task.id()) == null ? beat : remaining(view, lease);
     if (left.compareTo(Duration.ZERO) > 0) {
       checkAfter(lease, left);

@@ -122,8 +122,8 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Stores all accounts that have changed in memory. Accounts that do not fit into {@code tx} are
-   * stored in later transactions.
+   * Writes to the store all resource usage totals that have so far changed only in memory. Totals
+   * that do not fit into {@code tx} are written in later transactions.
    */
   void checkpoint(Transaction tx) {
     due.addAll(unstored.keySet());
@@ -250,8 +250,8 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Returns the id of the account that holds a scope's resource usage totals, or null if the scope
-   * is removed. The accounts of a removed scope are deleted with the scope.
+   * Returns the id of the {@link UsageAccount} that holds a scope's total resource usage. Returns
+   * null if the scope has been removed, because its accounts are deleted with it.
    */
   private static @Nullable UsageAccountId scopeAccount(State state, String name) {
     if (name.isEmpty()) {

@@ -26,8 +26,8 @@ final class AddressHandover {
   private final Set<TaskId> successors = new LinkedHashSet<>();
 
   /**
-   * The tasks that are waiting for an address and do not replace a running task. They compete with
-   * replacements for a released address.
+   * The tasks that are waiting for an IP address and are not replacing a running task. When an
+   * address is released, these tasks compete for it with the tasks that are replacements.
    */
   private final Set<TaskId> rivals = new LinkedHashSet<>();
 

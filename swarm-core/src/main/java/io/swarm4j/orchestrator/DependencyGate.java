@@ -33,8 +33,8 @@ public final class DependencyGate implements Reconciler {
   private final Map<Dependent, Waiting> waiting = new LinkedHashMap<>();
 
   /**
-   * Indexes the keys of {@link #waiting} by the services that they depend on. Each index key
-   * consists of a scope and a lower-case service name.
+   * Maps a service to the spec versions whose tasks depend on it and are waiting to start. The key
+   * consists of the service's scope and lower-case name. The values are keys of {@link #waiting}.
    */
   private final Map<String, Set<Dependent>> dependents = new HashMap<>();
 
@@ -151,8 +151,9 @@ public final class DependencyGate implements Reconciler {
   }
 
   /**
-   * Queues the waiting tasks for another start attempt if their dependencies are now satisfied, or
-   * if a different dependency now blocks them.
+   * Re-evaluates the dependencies of the waiting tasks of one spec version. If all are satisfied,
+   * queues the tasks to be started. A task that is now blocked by a different dependency is queued
+   * too, so that its status shows the new reason.
    */
   private void review(Dependent dependent, Transaction tx) {
     ServiceSpec spec = spec(tx, dependent);

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Prevents a fenced task from starting until all earlier tasks of its slot have terminated in the
- * stored state. This ensures that a fenced slot never has two running tasks, but delays the
- * replacement of a task on an unreachable node.
+ * Prevents a fenced task from starting until the stored state shows that all earlier tasks of its
+ * slot have terminated. A task is fenced if it must never overlap with another task of its slot.
+ * The cost of this guarantee is that a task on an unreachable node is replaced later.
  *
- * <p>The gate has no state, and does not consider node status or timeouts. That is safe, because a
- * fenced task terminates in the state only when its own process reports that, when its lease
- * expires in the dispatcher, or when an operator forces it.
+ * <p>This class is stateless, and ignores node status and timeouts. That is safe, because a fenced
+ * task is recorded as terminated in only three cases: the task's own process reports its end, the
+ * leader finds that the task's lease has expired, or an operator forces it.
  */
 final class FenceGate {
   private FenceGate() {}

@@ -125,8 +125,9 @@ final class Holds {
   }
 
   /**
-   * Checks whether a spec must wait for jobs, canaries or approval, and its roll-out began but
-   * never completed. A rollback to such a spec must not skip its jobs and canaries.
+   * Checks whether a roll-out of {@code spec} began but never completed. Returns false unless the
+   * spec's update policy makes a roll-out wait for jobs, canaries or approval. If the result is
+   * true, a rollback to this spec must not skip its jobs and canaries.
    */
   static boolean wasNeverRolledOut(Service service, ServiceSpec spec) {
     if (!spec.effectiveUpdate().holdsReleases()) {

@@ -106,9 +106,9 @@ public final class JobWrites {
   }
 
   /**
-   * Checks whether a new run should avoid a slot, because a task of an earlier run is still
-   * stopping there. This applies only to jobs that allow concurrent runs, whose new runs should not
-   * have to wait for a cancelled run.
+   * Checks whether a new run of a job should skip a slot because a task of an earlier run is still
+   * stopping in it. Skipping the slot spares the new run from waiting for a cancelled run. Returns
+   * false unless the job allows concurrent runs.
    */
   private static boolean isStillUsed(Transaction tx, Service service, int slot) {
     return service.spec().effectiveJob().concurrentRuns() > 1

@@ -70,8 +70,9 @@ final class LostNodes {
   }
 
   /**
-   * Stops tracking the replacement tasks that are no longer starting, and rechecks the nodes whose
-   * tasks were delayed by the limit of simultaneous replacements.
+   * Updates the set of replacement tasks that are still starting. The cluster limits the size of
+   * that set, so tasks of lost nodes may be waiting for their turn to be replaced. This method then
+   * checks those nodes again.
    */
   void reconcile(List<Change> changes, Transaction tx) {
     limit = 0;

@@ -27,10 +27,12 @@ final class NewTasks {
   }
 
   /**
-   * Creates a task for a run of a job. The task starts as soon as its dependencies are satisfied.
-   * If the tasks of its slot must never overlap, it also waits for the earlier ones to terminate.
+   * Creates a task that starts as soon as its dependencies are satisfied. If the service forbids
+   * overlapping tasks in a slot, the task also waits until the slot's earlier tasks have
+   * terminated.
    *
-   * @param iteration the number of the run, or 0 if the service is not a job
+   * @param iteration the number of the job run to which the task belongs, or 0 if the service is
+   *     not a job
    */
   static Task create(
       Control control, Transaction tx, Service service, SlotKey slot, int iteration) {

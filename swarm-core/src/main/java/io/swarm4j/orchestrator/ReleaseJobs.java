@@ -75,9 +75,9 @@ final class ReleaseJobs {
   }
 
   /**
-   * Checks that the job runs which a waiting update requires have not started yet in the given
-   * state. As an exception, a job that runs whenever its spec changes may already have started one
-   * such run.
+   * Checks that the job runs for which a service update waits have not started yet in {@code
+   * state}. The expected run number of each job is stored in {@code hold}. A job that runs
+   * automatically whenever its spec changes may already have started that run, but no later one.
    */
   static boolean areAhead(State state, Service service, Hold hold) {
     return hold.firstRuns().entrySet().stream()

@@ -324,8 +324,8 @@ final class Rollout {
       return;
     }
     if (present != null && !isProven(tx, present)) {
-      // Continues the roll-out instead of completing it, because the service has gained tasks in
-      // the meantime and none has run yet.
+      // Continues the roll-out, because it must not complete before a task of the new spec has run.
+      // The service has gained such tasks since completion was scheduled, and none has run yet.
       step(tx);
     } else {
       stopped = true;
@@ -398,8 +398,8 @@ final class Rollout {
   }
 
   /**
-   * Creates the successor of the running tasks of a slot. Returns null if no node can take the
-   * successor.
+   * Creates the new task that will replace the running tasks of a slot. Returns null if no node has
+   * room for the new task.
    */
   private @Nullable Task begin(Transaction tx, Service present, SlotKey slot, List<Task> serving) {
     PlacementCheck places = new PlacementCheck(tx, present);
@@ -476,8 +476,8 @@ final class Rollout {
       settle(tx, replacement);
       return;
     } else if (TaskWaits.isForQuota(next)) {
-      // Keeps the new task waiting. Another node would not help, because the scope's quota is
-      // exhausted.
+      // Leaves the replacement task pending, because it is blocked by its scope's quota. Trying a
+      // different node would not help.
       return;
     }
     byNewTask.remove(next.id());

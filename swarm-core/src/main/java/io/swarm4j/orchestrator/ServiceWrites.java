@@ -433,8 +433,9 @@ public final class ServiceWrites {
     if (service.previousSpec() == null) {
       return true;
     }
-    // Checks the tasks if there is no update status. Either no task had to be replaced, or the
-    // updater has not processed the change yet.
+    // Without an update status, checks directly that no active task has an outdated spec. The
+    // status is missing if no task had to be replaced, but also if the updater has not seen the new
+    // spec yet.
     if (status == null) {
       return tx.tasksOf(service.id()).stream()
           .filter(task -> !service.spec().mode().isJob() || !task.state().isTerminal())

@@ -30,11 +30,14 @@ final class StandIns {
   }
 
   /**
-   * Returns the tasks of a slot that must stop because the slot has more than one active task.
+   * Returns the tasks to stop when a slot has several active tasks. This happens, for example, when
+   * an unreachable task was replaced and then becomes reachable again.
    *
-   * <p>The oldest ready task survives, or the oldest reachable task if none is ready. A task that
-   * is still unreachable is stopped only if the survivor is older and ready. An older task with an
-   * outdated spec is stopped if it becomes reachable again before it has started.
+   * <p>The oldest ready task is kept. If no task is ready, the oldest reachable task is kept. A
+   * task that is still unreachable is stopped only if the kept task is older and ready.
+   *
+   * <p>Tasks with the current spec take precedence over outdated tasks. An outdated task is stopped
+   * here only if it is reachable, has not started yet, and is older than the kept task.
    */
   static List<Task> surplus(State state, Service service, List<Task> slot) {
     if (slot.size() < 2) {

@@ -123,8 +123,8 @@ public final class Takeovers {
   }
 
   /**
-   * Returns the successors of a task that were created to move it to another node, as opposed to
-   * updating it.
+   * Returns the tasks that were created to move the given task to another node. Tasks that replace
+   * it because of a service update are not included.
    */
   static List<Task> movesOf(State state, Task task) {
     return successors(state, task).stream().filter(Takeovers::isMove).toList();

@@ -195,8 +195,9 @@ final class DeclaredWorkerInvariants {
   }
 
   /**
-   * Returns whether a task of the service changed within the last poll interval. An update or a
-   * rebalancing may then have just stopped that task.
+   * Returns whether any task of the service changed within the last {@link #POLL_INTERVAL}. If so,
+   * the invariant tolerates one missing worker, because an update or a rebalancing may have just
+   * stopped that worker's task.
    */
   private boolean isMoving(Service service) {
     Instant recently = cluster.time().now().minus(POLL_INTERVAL);

@@ -82,7 +82,8 @@ final class FencesStory extends Story {
       case 4 -> plan.during(at, end, pause(machine));
       case 5 -> plan.during(at, end, copy(machine));
       case 6 -> plan.during(at, end, InjectedFault.closing());
-      // Reset the connection first, as a firewall does, so that the leader sees it close.
+      // Resets the machine's connection just before isolating the machine, as a firewall does. The
+      // leader then sees the connection close.
       case 7 -> {
         plan.at(at, "reset the connection of " + machine, on(machine, FencesStory::reset));
         plan.during(at.plusMillis(5), end.plusMillis(5), InjectedFault.isolation(machine));

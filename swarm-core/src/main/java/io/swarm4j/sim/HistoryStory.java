@@ -131,7 +131,10 @@ final class HistoryStory extends Story {
     private final String node;
     private final Map<Forwarder, RegisterClient> connections = new LinkedHashMap<>();
 
-    /** Maps each client with a call in progress to the forwarder of the manager that it called. */
+    /**
+     * Maps the name of each client that has a call in progress to the manager that it called. The
+     * manager is represented by its {@code Forwarder}, which passes writes to the leader.
+     */
     private final Map<String, Forwarder> busy = new LinkedHashMap<>();
 
     private boolean finished;

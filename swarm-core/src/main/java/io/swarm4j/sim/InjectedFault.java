@@ -117,8 +117,8 @@ public class InjectedFault {
   }
 
   /**
-   * Returns a fault that closes the whole swarm by powering off all machines, which also ends all
-   * tasks. The machines restart with their disks when the fault ends.
+   * Returns a fault that powers off all machines, which stops the whole swarm and ends all tasks.
+   * When the fault ends, the machines restart with their disks intact.
    */
   public static InjectedFault closing() {
     return of(

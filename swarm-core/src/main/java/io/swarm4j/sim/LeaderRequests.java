@@ -41,8 +41,8 @@ final class LeaderRequests {
   }
 
   /**
-   * Submits a user's request to the leader, or to the next running manager in turn if {@link
-   * #useAllManagers} was called.
+   * Submits a simulated user's request to the leader. After {@link #useAllManagers} has been
+   * called, requests go to the running managers in round-robin order instead.
    */
   <T> CompletionStage<T> ofUser(Function<Transaction, T> request) {
     List<Forwarder> managers =

@@ -75,8 +75,8 @@ final class ScalingDownSparesTheHealthy implements Invariant {
   }
 
   /**
-   * Returns whether the slot of a removed task still has a live task, which means that the slot
-   * itself was not removed.
+   * Returns whether the slot of a removed task still has a task that is meant to run. In that case,
+   * scaling down has not removed the slot.
    */
   private static boolean hasWork(State state, Task ended) {
     return state.tasksIn(ended.serviceId(), ended.slot()).stream().anyMatch(Task::isDesiredAlive);

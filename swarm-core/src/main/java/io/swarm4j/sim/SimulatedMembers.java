@@ -214,9 +214,11 @@ final class SimulatedMembers {
   }
 
   /**
-   * Kills a cluster member and gives it back the disk that it lost most recently. This happens only
-   * if the node that is stored on that disk has since been removed from the swarm, and if the swarm
-   * keeps its quorum without the member.
+   * Kills a cluster member and replaces its disk with the disk that it lost most recently, as if
+   * restoring an outdated backup.
+   *
+   * <p>Does nothing unless the node identity on the old disk has since been removed from the swarm.
+   * Also does nothing if the swarm would lose its quorum without this member.
    */
   void restoreOldDisk(String name) {
     Disk old = lostDisks.get(name);

@@ -153,8 +153,9 @@ public final class Simulation {
   }
 
   /**
-   * Waits until the swarm matches its specs and checks all invariants. Services that cannot recover
-   * without a user are then fixed, and must converge too.
+   * Waits until the swarm matches its specs, and then checks all invariants. Some services cannot
+   * recover without a user, for example after a paused roll-out. This method then fixes those
+   * services as a user would, and requires them to converge too.
    */
   private static void settle(SimulatedCluster cluster) {
     converge(cluster, Settled::problems);

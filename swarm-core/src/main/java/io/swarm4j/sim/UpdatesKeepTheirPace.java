@@ -100,8 +100,8 @@ final class UpdatesKeepTheirPace implements Invariant {
     if (task.takeover() != null && task.takeover().isMove()) {
       return null;
     }
-    // A newly created task begins an update step only if it is an additional task in its slot, not
-    // if it replaces a task that has failed.
+    // Counts a new task as the start of a replacement only if it joins an outdated task in its
+    // slot. A task that takes the place of a failed task does not count.
     if (before == null) {
       boolean joins = living(state, task) > living(commit.before(), task);
       return joins && hasOld(state, service, task) ? task : null;

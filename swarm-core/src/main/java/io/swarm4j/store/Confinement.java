@@ -176,8 +176,8 @@ public final class Confinement {
   }
 
   /**
-   * Returns whether this rule confines to a named scope, as opposed to the default scope or no
-   * scope.
+   * Returns whether access is restricted to a tenant's scope. Returns false if access is restricted
+   * to the default scope, or is not restricted at all.
    */
   boolean isTenant() {
     return scope != null && !scope.isEmpty();

@@ -117,7 +117,10 @@ public interface State {
     return null;
   }
 
-  /** Returns the records of the given kind in the scope that {@link #confinedTo} names. */
+  /**
+   * Returns the application records of the given kind. Only the records of one scope are included,
+   * namely the scope that {@link #confinedTo} returns.
+   */
   default List<StoredRecord> records(String kind) {
     return List.of();
   }

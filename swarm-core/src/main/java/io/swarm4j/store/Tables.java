@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All tables and indexes of one state. They are immutable, and share structure with the tables of
- * earlier and later revisions.
+ * All tables and indexes of the swarm's state at one revision. They are immutable, and share
+ * structure with the tables of earlier and later revisions.
  *
- * @param slots maps a service and a slot to the ids of the slot's tasks
- * @param onNode maps a node to the ids of the tasks assigned to it
+ * @param slots the ids of the tasks, by service and then by replica slot
+ * @param onNode the ids of the tasks that are assigned to each node
  * @param chronicle the history of changes that led to this state
  */
 record Tables(

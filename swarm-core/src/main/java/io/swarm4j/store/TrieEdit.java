@@ -167,7 +167,10 @@ final class TrieEdit {
     return withDataMovedToBucket(node, bit, hash, key, value);
   }
 
-  /** Replaces the single entry of a slot with a bucket that holds that entry and the new entry. */
+  /**
+   * Adds an entry at a position of a trie node that already holds one entry. Both entries are put
+   * into a new bucket array, which becomes the node's child at that position.
+   */
   private TrieNode withDataMovedToBucket(
       TrieNode node, long bit, int hash, Object key, Object value) {
     int i = node.dataIndex(bit, width);

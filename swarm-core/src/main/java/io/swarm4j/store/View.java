@@ -162,9 +162,9 @@ public final class View extends StateReader implements State {
   }
 
   /**
-   * Returns a reduced view that can replace this view in calls of {@link #sharesReferencesWith}. It
-   * retains only the scopes, networks, secrets and configs, so a cache can keep it without keeping
-   * the whole state in memory.
+   * Returns a view that contains only this view's scopes, networks, secrets and configs. That is
+   * sufficient for {@link #sharesReferencesWith}, so a cache can hold the result for later
+   * comparisons without keeping the whole state in memory.
    */
   public View referencesOnly() {
     return alike(new View(Tables.withoutTasks(revision(), tables.objects().only(REFERENCES))));

@@ -144,8 +144,9 @@ final class LogMerge<T> {
   }
 
   /**
-   * Returns the time at which {@link #poll} can release a line even if nothing else arrives, or
-   * null if the merge needs more input first.
+   * Returns the time at which {@link #poll} will return the next buffered line, even if no further
+   * lines arrive. Returns null if no line is buffered, or if one of the merged logs must first
+   * deliver more of its existing lines.
    */
   @Nullable Instant wakeAt() {
     Input first = ready.peek();

@@ -34,8 +34,8 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
   private static final String NAME = "member";
 
   /**
-   * Matches the files that an interrupted first start can leave behind, apart from an empty group
-   * directory.
+   * Matches the files that may remain if a manager's first start is interrupted. A directory with
+   * only these files and an empty Raft group directory still counts as new.
    */
   private static final Pattern OF_A_NEW_ONE = Pattern.compile("data-keys.*|member\\.tmp");
 

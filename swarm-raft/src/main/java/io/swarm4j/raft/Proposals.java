@@ -41,9 +41,12 @@ final class Proposals {
   private static final int MAX_IN_FLIGHT = 8;
 
   /**
-   * Memory limit for encoded entries, in bytes. Above this many bytes in flight, the next batch
-   * waits. Above this many bytes in the queue, new entries are kept only as objects, which the
-   * state holds anyway, and are encoded again when they are sent.
+   * The memory limit for encoded log entries, in bytes. It applies separately to the entries in
+   * flight and to the queued entries.
+   *
+   * <p>If the entries in flight exceed the limit, the next batch waits. If the queued entries
+   * exceed it, further entries are queued without their encoding and are encoded again when they
+   * are sent. Their objects take no extra memory, because the state holds them anyway.
    */
   private static final long MAX_ENCODED = HeapShare.of(64, FULL_BYTES, 64 << 20);
 

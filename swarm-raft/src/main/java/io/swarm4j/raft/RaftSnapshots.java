@@ -89,8 +89,9 @@ final class RaftSnapshots implements AutoCloseable {
   private static final long LARGEST_AT_THE_END = 32 << 20;
 
   /**
-   * Bytes of entries that each new term counts as. Every term has its own segment file, which
-   * delays a restart as much as this many bytes of entries.
+   * The number of bytes that each new Raft term adds to the log growth that triggers a snapshot.
+   * Every term has its own segment file, and one more file slows a restart as much as this many
+   * bytes of entries.
    */
   private static final int TERM_BYTES = 4096;
 

@@ -251,8 +251,9 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Discards the cached filter results of a group, and queues it for placement on all nodes. After
-   * a change that affects many nodes, this is cheaper than rechecking each node first.
+   * Discards the cached filter results for a group of waiting tasks, and queues the group so that
+   * the scheduler evaluates all nodes for it again. After a change that affects many nodes, this is
+   * cheaper than updating the cached result of each node first.
    */
   private void startAfresh(WaitingTasks waiting) {
     assessed.remove(waiting);

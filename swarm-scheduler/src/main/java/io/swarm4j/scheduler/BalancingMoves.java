@@ -34,7 +34,11 @@ import java.util.Set;
  * that is being rolled out.
  */
 public final class BalancingMoves {
-  /** The minimum relative difference between the task counts of two nodes that justifies a move. */
+  /**
+   * The imbalance above which a task is moved between two nodes, as a fraction of the busier node's
+   * task count. It applies to the total task counts, and only if the move makes the spread of the
+   * service itself neither better nor worse.
+   */
   private static final double MINIMUM_GAIN = 0.1;
 
   private final ClusterModel model;

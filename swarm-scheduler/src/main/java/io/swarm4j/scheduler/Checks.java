@@ -10,12 +10,12 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the built-in and custom placement filters. Each reason for which a node can be rejected
- * is identified by an integer, called its check number.
+ * Evaluates the built-in and custom placement filters. Each reason for rejecting a node is
+ * identified by an integer, called its check number.
  *
- * <p>The built-in filters have the lowest numbers, in Docker's order. Each custom filter has two
- * numbers, one for a rejection and one for an exception. Each scorer then has one number, for its
- * failure.
+ * <p>The built-in filters have the lowest numbers, in Docker's order. Next, each custom filter has
+ * two numbers, one for rejecting the node and one for throwing an exception. The custom scorers,
+ * which rank nodes, come last. Each has one number, which means that the scorer failed on the node.
  */
 final class Checks {
   static final int PASS = -1;

@@ -335,9 +335,9 @@ final class ClusterModel {
   }
 
   /**
-   * Returns a fingerprint of the tasks, nodes and rules that can affect the placement rules of a
-   * task group. The fingerprint changes whenever one of them changes. Returns 0 for a group without
-   * rules.
+   * Returns a number that changes whenever the placement rules of a task group may give a different
+   * result. That is the case when the rules change, or the nodes or tasks on which they depend.
+   * Returns 0 for a group without rules.
    */
   long situationOf(TaskGroup group) {
     Rules ofGroup = group.rules;
@@ -481,9 +481,11 @@ final class ClusterModel {
   }
 
   /**
-   * Checks whether a task group has the newest spec version of its service. Only that group is kept
-   * when it has no tasks, in order to remember its failures. The failures of an older spec are
-   * irrelevant, and its placement rules must stop applying when its last task is gone.
+   * Checks whether a task group belongs to the newest spec version of its service.
+   *
+   * <p>The newest group is kept even when it has no tasks, so that the scheduler remembers the
+   * nodes on which its tasks failed. An older group is discarded with its last task, because its
+   * failures no longer matter and its placement rules must stop applying.
    */
   private static boolean isNewest(TaskGroup group) {
     return group.service.groups.stream().noneMatch(other -> other.version > group.version);

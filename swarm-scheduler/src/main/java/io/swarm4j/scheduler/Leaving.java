@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leaving {
   /**
-   * The maximum number of waiting tasks to examine, which is more than one transaction can place.
+   * The maximum number of unscheduled tasks for which {@link #nodes} looks up the tasks that they
+   * replace. The limit is higher than the number of tasks that one transaction can assign to nodes.
    */
   private static final int MAX_COUNT = 256;
 

@@ -79,8 +79,10 @@ final class Levels {
   }
 
   /**
-   * Returns the positions of the nodes that have exactly {@code level} tasks, as a bit set. At
-   * least one node must have that count.
+   * Returns the nodes that have exactly {@code level} tasks, as a bit set that is indexed by each
+   * node's position in the {@link NodeTable}.
+   *
+   * @throws IllegalStateException if no node has that number of tasks
    */
   long[] at(int level) {
     long[] set = sets[level];

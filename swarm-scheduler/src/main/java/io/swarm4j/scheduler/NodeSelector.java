@@ -4,10 +4,11 @@ package io.swarm4j.scheduler;
 interface NodeSelector {
 
   /**
-   * Selects the best node for one more task, and reserves room for the task in the model.
+   * Selects the best node for the next task, and reserves the task's resources on that node in the
+   * scheduler's model of the cluster.
    *
-   * @return the node's slot in the {@link NodeTable}, or -1 if no node can take another task of the
-   *     group
+   * @return the node's index in the {@link NodeTable}, or -1 if no node can take another of the
+   *     tasks being placed
    */
   int next();
 }

@@ -1,8 +1,9 @@
 package io.swarm4j.scheduler;
 
 /**
- * A cached set of the nodes that match a predicate, stored as a bit set by node position. The set
- * is updated lazily when it is read, normally by checking only the nodes that have changed.
+ * A cached set of the nodes that match a predicate. It is stored as a bit set, indexed by each
+ * node's position in the {@link NodeTable}. The set is updated when it is read, normally by testing
+ * only the nodes that have changed.
  */
 final class NodeSet {
   private final NodeTable table;

@@ -320,8 +320,8 @@ final class NodeTable {
   }
 
   /**
-   * Recomputes the pseudo-random tie-breaking order (the positions) of all nodes, if a node was
-   * added or removed since the last call.
+   * Recomputes each node's position in the pseudo-random order that breaks ties between equally
+   * good nodes. Does nothing unless a node was added or removed since the last call.
    */
   void arrange() {
     if (inPosition) {

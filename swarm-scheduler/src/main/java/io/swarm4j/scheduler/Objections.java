@@ -34,8 +34,8 @@ final class Objections {
   }
 
   /**
-   * Returns the list that consists of this list's reasons for rejecting a node, followed by {@code
-   * finding}. Repeated calls with the same finding return the same instance.
+   * Returns a list of reasons for rejecting a node that consists of this list plus {@code finding}.
+   * The result is cached, so calls with an equal finding return the same instance.
    */
   Objections and(Finding finding) {
     Objections next = more.get(finding);

@@ -131,8 +131,9 @@ final class RankedFill implements NodeSelector {
     }
 
     /**
-     * Reserves room for one task on the best node in this branch of the tree of spread preferences,
-     * and returns that node's index in the {@link NodeTable}.
+     * Reserves resources for one task on the best node of this branch, and returns that node's
+     * index in the {@link NodeTable}. A branch is a group of nodes in the tree that the service's
+     * spread preferences define.
      */
     int take() {
       tasks++;

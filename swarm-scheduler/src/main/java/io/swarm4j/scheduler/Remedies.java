@@ -14,8 +14,9 @@ final class Remedies {
   private static final int MAX_COUNT = 3;
 
   /**
-   * The cheapest remedy for each combination of filters that reject a node, keyed by a bit mask of
-   * the filters' numbers. Keeping one remedy for each combination makes the suggestions varied.
+   * The smallest suggested change for each combination of filters that has rejected a node. The key
+   * has one bit for each filter in the combination. Keeping only one change per combination avoids
+   * several suggestions of the same kind.
    */
   private final Map<Long, Candidate> best = new HashMap<>();
 

@@ -67,7 +67,11 @@ final class TaskGroup {
    */
   final NodeSet.@Nullable Shared room;
 
-  /** Whether CPU and memory alone determine if a node has room for another task of this group. */
+  /**
+   * Whether free CPU and memory are the only limits on how many tasks of this group fit on a node.
+   * This is false if the tasks use generic resources, host ports, cluster volumes, custom filters
+   * or a limit per node.
+   */
   final boolean simple;
 
   /** The number of this group's tasks that are waiting for a node or hold resources on one. */

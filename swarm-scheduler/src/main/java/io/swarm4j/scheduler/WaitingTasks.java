@@ -175,8 +175,10 @@ final class WaitingTasks {
   }
 
   /**
-   * Runs the filters again on a node that has changed. If the node now passes, it becomes a
-   * candidate for placement.
+   * Runs the placement filters for these waiting tasks again on a node that has changed. If the
+   * node now passes all filters, it becomes a candidate for the tasks.
+   *
+   * @param slot the node's index in the {@link NodeTable}
    */
   void reassess(Checks checks, int slot) {
     if (slot >= verdicts.length) {

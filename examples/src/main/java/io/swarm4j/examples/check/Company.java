@@ -107,8 +107,8 @@ final class Company {
   }
 
   /**
-   * Checks that requests reach every running task of a tier and no other task. Returns the names of
-   * those tasks.
+   * Checks that requests to {@code path} are answered by every running task of the service {@code
+   * tier}, and by no other task. Returns the names of those tasks, separated by commas.
    */
   String expectSpread(String path, String tier) throws IOException {
     Set<String> wanted = new TreeSet<>();

@@ -143,9 +143,10 @@ record DaemonOptions(
   }
 
   /**
-   * Returns the search domain and option lines for a container's {@code resolv.conf}. The Docker
-   * daemon's DNS settings replace the corresponding lines in {@code machine}, which are the host's
-   * own lines.
+   * Returns the {@code search} and {@code options} lines for a container's {@code resolv.conf}. The
+   * host's lines are used unless the Docker daemon's DNS settings override them.
+   *
+   * @param machine the corresponding lines of the host's {@code resolv.conf}
    */
   List<String> resolverSettings(List<String> machine) {
     List<String> lines = new ArrayList<>(machine);

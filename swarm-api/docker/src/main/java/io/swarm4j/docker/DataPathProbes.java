@@ -38,8 +38,9 @@ final class DataPathProbes {
   static final Duration GREETING_PERIOD = Duration.ofSeconds(2);
 
   /**
-   * How long a check waits for answers. This is longer than two greeting periods, so that a single
-   * lost greeting does not cause a wrong diagnosis.
+   * How long a connectivity check waits for answers from the other nodes. The check also uses the
+   * probes that nodes send every {@link #GREETING_PERIOD}. The wait covers more than two such
+   * periods, so that one lost probe does not cause a wrong diagnosis.
    */
   static final Duration CHECK_LIMIT = Duration.ofSeconds(5);
 

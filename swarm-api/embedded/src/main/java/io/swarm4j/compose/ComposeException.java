@@ -96,8 +96,8 @@ public final class ComposeException extends InvalidSpecException {
   }
 
   /**
-   * Returns the names, with the stack prefix, of the invalid services that are missing from {@link
-   * #rest}.
+   * Returns the names of the services that have errors, each prefixed with the stack's name. These
+   * services are omitted from the partial stack that {@link #rest} returns.
    */
   public List<String> refusedServices() {
     return refused;

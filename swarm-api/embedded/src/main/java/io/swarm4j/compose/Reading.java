@@ -151,8 +151,10 @@ final class Reading {
   }
 
   /**
-   * Adds {@code objects} to the total amount of data to which the compose file has expanded.
+   * Counts data that was generated while reading the compose file, for example by expanding a
+   * variable or a port range.
    *
+   * @param objects the size of the generated data, in the unit of {@link Limits#PRODUCED}
    * @throws ComposeException if the total exceeds {@link Limits#PRODUCED}
    */
   void spend(Value at, long objects) {

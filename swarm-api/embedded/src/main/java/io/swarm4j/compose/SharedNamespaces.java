@@ -70,8 +70,8 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
   }
 
   /**
-   * Replaces {@code localhost} with the service name {@code owner} in all scalars of a YAML node
-   * and its descendants.
+   * Replaces {@code localhost} and {@code 127.0.0.1} with the service name {@code owner} in all
+   * scalar values of a YAML tree.
    */
   private static Yaml calling(String owner, Yaml node) {
     if (node instanceof Yaml.Scalar text) {

@@ -97,9 +97,10 @@ public final class Guests {
   }
 
   /**
-   * The id and name that a container engine assigned to a standalone container when creating it.
+   * The id and name that a container engine gave to a standalone container, such as one from {@code
+   * docker run}. The swarm represents such a container by a placeholder service.
    *
-   * @param service the placeholder service that represents the container
+   * @param service the id of the placeholder service
    * @param container the id of the container
    */
   public record Identity(ServiceId service, String container, String name) {

@@ -74,8 +74,8 @@ public final class Host implements AutoCloseable {
   private final Host defaultScope;
 
   /**
-   * Caches the API backend that is confined to each tenant's scope. Only the root backend, which
-   * sees all scopes, uses this map.
+   * Caches one {@code Host} for each tenant, which sees only that tenant's scope. Only the root
+   * {@code Host}, which sees all scopes, uses this map.
    */
   private final Map<ScopeId, Host> tenants = new ConcurrentHashMap<>();
 

@@ -92,7 +92,10 @@ public interface StateAccess {
     return manager().control().ids();
   }
 
-  /** Returns the feed of changes to the state that {@link #known} returns. */
+  /**
+   * Returns the feed of changes to this process's copy of the swarm's state. {@link #known} returns
+   * that copy.
+   */
   default ChangeFeed feed() {
     return manager().store().feed();
   }

@@ -72,7 +72,7 @@ final class FixedPorts implements AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (IOException | OverlappingFileLockException noLock) {
-      // Continue without the lock, because the ports may be free anyway.
+      // Lets the test run although a port could not be locked, because the port may be free anyway.
     }
   }
 

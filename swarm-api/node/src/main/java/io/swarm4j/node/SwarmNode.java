@@ -424,8 +424,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Starts this node as a member after the managers have admitted it. If the start fails, the
-   * managers are notified so that they withdraw the admission.
+   * Starts this node's components after the managers have accepted its join request. If the start
+   * fails, asks the managers to undo the join.
    */
   private NodeIdentity settle(NodeSettings chosen, AddressSelection places, Joining.Result joined) {
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());

@@ -144,8 +144,10 @@ final class ProcessContainer extends SteppedContainer {
   }
 
   /**
-   * Returns a stage that completes once the new process has reset its signal handling and can
-   * receive signals, or after {@code looks} polls.
+   * Returns a stage that completes once the new process can receive signals. The process first
+   * resets the signal handling that it inherited from the JVM, and may ignore signals until then.
+   *
+   * @param looks the maximum number of polls, after which the stage completes anyway
    */
   private CompletionStage<ContainerStatus> begun(ContainerStatus status, int looks) {
     if (looks == 0 || runtime.freshStart().isOver(status.pid())) {

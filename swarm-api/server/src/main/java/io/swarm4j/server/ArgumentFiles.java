@@ -68,9 +68,9 @@ final class ArgumentFiles {
   }
 
   /**
-   * Expands the {@code @FILE} argument of {@code --join} if the file contains the manager's address
-   * after the token, or is a pipe. Otherwise the argument is left for {@link SecretArgument} to
-   * read.
+   * Replaces an {@code @FILE} argument of {@code --join} with the words in the file, in two cases:
+   * the file contains a token followed by a manager's address, or the file is a pipe. Otherwise
+   * returns the argument unchanged, and {@link SecretArgument} reads the token later.
    */
   private static List<String> joinArguments(String argument) {
     try {

@@ -45,8 +45,8 @@ final class BeanWorkers
     implements SmartInitializingSingleton, SmartLifecycle, ApplicationListener<ContextClosedEvent> {
 
   /**
-   * The Spring lifecycle phase of the application's singletons, shards and jobs. They start before
-   * the web server and stop after it, but start after connection pools and stop before them.
+   * The Spring lifecycle phase of the application's singletons, shards and jobs. They start after
+   * the connection pools and before the web server, and stop in the reverse order.
    */
   private static final int PHASE = DEFAULT_PHASE - 4096;
 

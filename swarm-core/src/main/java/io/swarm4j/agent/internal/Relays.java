@@ -39,10 +39,11 @@ public interface Relays {
   void calls(TaskId task, Supplier<Map<InetSocketAddress, String>> destinations);
 
   /**
-   * Declares that the runtime can erase the files of a task.
+   * Registers a callback through which fault injection can make a task lose its files. A runtime
+   * calls this method if it is able to erase those files.
    *
-   * @param eraseAtEnd tells the runtime whether to erase the task's files once its processes have
-   *     ended
+   * @param eraseAtEnd receives true if the runtime must erase the task's files once the task's
+   *     processes have ended, and false if it must keep them
    */
   void hasDisk(TaskId task, Consumer<Boolean> eraseAtEnd);
 

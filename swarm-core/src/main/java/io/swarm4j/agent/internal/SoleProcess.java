@@ -16,8 +16,11 @@ import java.util.function.Consumer;
 public record SoleProcess(Consumer<ToNode> receiver) implements Consumer<ToNode> {
 
   /**
-   * Returns a {@link Managers} that marks each of its connections as coming from the only process
-   * that can run the node. {@code direct} must lead to a dispatcher in this JVM.
+   * Wraps {@code direct} so that its connections tell the leader that no other process can run this
+   * node. After the node restarts, the leader then need not wait for the previous process's lease
+   * to expire.
+   *
+   * @param direct must connect to a dispatcher in this JVM
    */
   public static Managers over(Managers direct) {
     return (receiver, closed) -> direct.connect(new SoleProcess(receiver), closed);

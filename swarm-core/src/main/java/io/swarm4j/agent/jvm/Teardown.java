@@ -113,7 +113,9 @@ final class Teardown {
    */
   void run(Consumer<String> lingering) throws InterruptedException {
     MonotonicTime begin = MonotonicTime.now(time);
-    threads.cpuNanos(); // Record the CPU time of the threads before they end.
+    // Samples the CPU time of the task's threads now, because the JVM discards it when a thread
+    // ends.
+    threads.cpuNanos();
     if (belongings.seal()) {
       Thread closing = clean(belongings::closeAll);
       closing.join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());

@@ -9,16 +9,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a thread that a task has started indirectly, without {@code spawn}, belongs to
- * that task.
+ * Decides whether a thread belongs to a task if the task started it without calling {@code spawn},
+ * for example through a library.
  *
- * <p>Applications, libraries and the JDK start shared threads lazily, from whichever thread uses
- * them first. Such threads must outlive the task, so normally no indirectly started thread belongs
- * to the task.
+ * <p>Normally such a thread does not belong to the task. Applications, libraries and the JDK start
+ * shared threads lazily, from whichever thread needs them first, and shared threads must outlive
+ * the task.
  *
- * <p>A fenced task is the exception, because its work must never overlap with that of its
- * successor. A named daemon thread belongs to a fenced task while it runs the task's code. Any
- * other thread belongs to the task unless it is an idle worker of an executor or timer.
+ * <p>The exception is a fenced task, whose work must never overlap with that of its replacement.
+ * For a fenced task, a named daemon thread belongs to the task while the thread runs the task's
+ * code. Any other thread belongs to the task unless it is an idle worker of an executor or timer.
  */
 final class ThreadOwnership {
   /** The name prefixes of JDK threads that run callbacks for all parts of the program. */

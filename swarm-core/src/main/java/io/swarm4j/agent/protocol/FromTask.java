@@ -58,7 +58,9 @@ public sealed interface FromTask {
   @SinceLevel(3)
   record Measured(List<Sample> samples, List<TaskId> silent) implements FromTask {}
 
-  /** The leader's answer to a request for the total usage. */
+  /**
+   * The leader's answer to a resource usage query, which combines the measurements from the nodes.
+   */
   @SinceLevel(3)
   record Summed(UsageReport report) implements FromTask {}
 

@@ -28,14 +28,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether a request that ran on a follower conflicts with changes that the leader has made
- * since.
+ * Detects whether a request that a follower ran on its copy of the state conflicts with newer
+ * changes on the leader. Each tracker considers one kind of change, such as deletions, which a
+ * predicate selects.
  *
- * <p>The state is divided into areas: one for each scope, and a few for data that all scopes share.
- * For each area, the tracker records the last revision with a change that matches its predicate. A
- * request is checked only against the areas that it writes to and against the nodes and cluster
- * settings, so tenants do not cause retries of each other's requests. This class is confined to the
- * leader's loop.
+ * <p>The state is divided into areas. Each scope is an area, and a few more areas hold the data
+ * that all scopes share. The tracker records the revision of the last selected change in each area.
+ * A request is checked only against the areas that it writes to, the nodes and the cluster
+ * settings. One tenant's writes therefore do not force another tenant to retry.
+ *
+ * <p>This class is confined to the leader's loop.
  */
 final class ConflictTracker {
   // The names of the shared areas start with a slash, which a scope name cannot contain.

@@ -44,9 +44,10 @@ public record Premise(Key key, long version) {
   }
 
   /**
-   * Identifies an object or a list of records.
+   * Identifies what a transaction has read, which is either one stored object or the list of all
+   * application records of one kind.
    *
-   * @param kind the kind of the records, or an empty string for other objects
+   * @param kind the kind of the record or list of records, or an empty string for any other object
    */
   public record Key(Type type, String scope, String kind, String name) {
 

@@ -40,8 +40,9 @@ public record RequestContext(
   }
 
   /**
-   * Returns a context with the same caller and a new deadline. Use it for a step that follows a
-   * wait with a separate timeout.
+   * Returns a copy of this context whose timeout starts again now. Use it for a request that
+   * follows a long wait, such as waiting for tasks to stop, which may have used up the original
+   * timeout.
    */
   public RequestContext renewed() {
     return new RequestContext(actor, time, MonotonicTime.now(time).plus(TIMEOUT), abandoned);

@@ -36,8 +36,8 @@ public final class RequestReceipts {
   public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
 
   /**
-   * The record kind of the receipts (stored records of applied requests) that are needed only while
-   * their API call is in progress.
+   * The record kind of short-lived receipts, which are needed only while their API call is in
+   * progress. A receipt is the stored record that a request was applied.
    */
   public static final String OF_WRITES = StoredRecord.RESERVED + "write";
 

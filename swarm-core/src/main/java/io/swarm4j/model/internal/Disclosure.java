@@ -178,15 +178,15 @@ public final class Disclosure {
 
   private Disclosure() {}
 
-  /** Returns whether the text of a record component may be shown everywhere. */
+  /**
+   * Returns whether the text in a component of a Java record may appear unredacted in all output,
+   * such as the history, errors and logs.
+   */
   static boolean shows(RecordComponent field) {
     return isIn(SHOWN, field);
   }
 
-  /**
-   * Returns whether the value of a spec's record component may appear unredacted in a task's error
-   * message.
-   */
+  /** Returns whether the value of a spec field may appear unredacted in a task's error message. */
   static boolean quotes(RecordComponent field) {
     return shows(field) || isIn(QUOTED_IN_TASK_ERRORS, field);
   }
@@ -205,12 +205,12 @@ public final class Disclosure {
   }
 
   /**
-   * Returns the form of a compose file warning that may be shown to users other than the one who
-   * deploys the file.
+   * Redacts a warning about a compose file, so that users other than the one who deploys the file
+   * may see it.
    *
-   * <p>Unless the key's value may be shown, the message is reduced to its category. Even the name
-   * of an unset variable is hidden, because it may be part of a password that contains a dollar
-   * sign.
+   * <p>The message is returned unchanged if the value of the compose key at {@code path} is safe to
+   * show. Otherwise only the category of the warning remains. Even the name of an unset variable is
+   * hidden, because it may be part of a password that contains a dollar sign.
    */
   public static String warningAt(String path, String message) {
     if (showsComposeKey(path)) {

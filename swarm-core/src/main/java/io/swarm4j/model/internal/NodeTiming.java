@@ -69,8 +69,8 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
   Duration reconnect();
 
   /**
-   * Returns the minimum time that the leader waits for further nodes when many nodes reconnect at
-   * once, before it marks the remaining nodes as down.
+   * Returns the minimum extra time that the leader allows when many nodes must reconnect at once.
+   * The leader marks the nodes that are still missing as down only after this time.
    */
   Duration minReconnectGrace();
 
@@ -94,12 +94,14 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
   Duration stopGrace(Duration own);
 
   /**
-   * Returns how long after its last contact with a node the leader may assume that a fenced task on
-   * that node has stopped. A fenced task may run only while it holds a lease. The result is longer
-   * than the task's {@linkplain #lease lease} and {@linkplain #stopGrace stop grace period}
-   * together.
+   * Returns how long the leader must wait after losing contact with a node before it may assume
+   * that a fenced task there has stopped.
    *
-   * @param after the duration of the task's {@code Fence} policy
+   * <p>A fenced task must never overlap with its replacement, so it runs only while heartbeats
+   * renew its lease. The result is longer than the sum of that {@linkplain #lease lease} and the
+   * task's {@linkplain #stopGrace stop grace period}.
+   *
+   * @param after the duration in the task's {@code Fence} policy
    * @param ownGrace the stop grace period in the task's spec
    */
   Duration fence(Duration after, Duration ownGrace);

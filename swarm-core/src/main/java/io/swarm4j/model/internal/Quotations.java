@@ -49,8 +49,8 @@ final class Quotations {
   private final BitSet filter = new BitSet();
 
   /**
-   * For each character of the text, the name of the sensitive value that it quotes, or null if it
-   * quotes none.
+   * Marks the characters of the searched text that must be redacted. Each element is the name of
+   * the sensitive value that appears at that index, or null if none does.
    */
   private final @Nullable String[] names;
 

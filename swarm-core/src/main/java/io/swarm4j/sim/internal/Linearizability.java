@@ -56,9 +56,10 @@ final class Linearizability {
   }
 
   /**
-   * A state in which the tested register may be after the calls so far.
+   * One possible state of the tested object at the current point in the history of calls.
    *
-   * @param early the calls that have taken effect but have not returned yet
+   * @param early the calls that are assumed to have taken effect although they have not returned
+   *     yet
    */
   private record Position(Register state, BitSet early) {}
 

@@ -44,8 +44,9 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
     }
 
     /**
-     * Returns the write operations that this kind supports. An operation that is listed several
-     * times is chosen proportionally more often.
+     * Returns the write operations that the linearizability test can perform on this kind of
+     * object. The test picks from the list at random, so an operation that is listed twice is
+     * picked twice as often.
      */
     List<Type> writes() {
       return writes;
@@ -61,8 +62,8 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
     /** Writes the value, and creates the register (the object under test) if it does not exist. */
     PUT,
     /**
-     * Creates the register (the swarm object that the linearizability test reads and writes). The
-     * call is rejected if the register already exists.
+     * Creates the swarm object that the linearizability test reads and writes. The call is rejected
+     * if that object already exists.
      */
     CREATE,
     /**

@@ -23,8 +23,8 @@ record Register(int value, long version, boolean writtenSince) {
   }
 
   /**
-   * Returns the register's state after a call, or null if the call cannot have the given result in
-   * this state.
+   * Applies a call to this model of the tested object, and returns the resulting state. Returns
+   * null if the call could not have returned {@code result} in the current state.
    */
   @Nullable Register after(Operation call, Result result) {
     if (result.status() == Status.REFUSED) {

@@ -114,8 +114,9 @@ final class RecordValueCodec extends ValueCodec {
   }
 
   /**
-   * Returns the indexes of the components that may contain something that older feature levels do
-   * not support.
+   * Returns the indexes of the record components that an older version of the stored format may be
+   * unable to represent. Either the component itself or something nested in it was introduced at a
+   * later feature level.
    */
   private int[] withNewer() {
     int[] found = withNewer;

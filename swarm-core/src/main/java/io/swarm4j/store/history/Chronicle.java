@@ -181,8 +181,8 @@ public final class Chronicle {
   }
 
   /**
-   * Returns whether there is a completed batch of commits that {@link #packBatches} has not encoded
-   * compactly yet.
+   * Returns whether {@link #packBatches} has work to do. The history groups commits into batches,
+   * and a full batch waits to be converted to a compact encoding.
    */
   public boolean hasBatchToPack() {
     return !batches.isEmpty() && !batches.get(batches.size() - 1).isPacked();

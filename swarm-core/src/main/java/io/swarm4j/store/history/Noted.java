@@ -23,8 +23,9 @@ public record Noted(List<Change> changes, int weight) {
   private static final int WEIGHT_OF_OTHERS = 16;
 
   /**
-   * The estimated size of a task deletion in the change history, as a multiple of the size of a
-   * task update. A deletion needs more undo data than an update.
+   * The estimated space that a task deletion takes in the change history, where a task update
+   * counts as 1. The history stores the data needed to undo each change, and a deletion needs more
+   * of that data.
    */
   private static final int WEIGHT_OF_DELETED = 3;
 

@@ -184,8 +184,9 @@ sealed interface TaskUndo {
     }
 
     /**
-     * Builds a reduced copy of a task with the given identity and timestamps. Runtime details that
-     * the history does not need, such as network attachments and the container id, are omitted.
+     * Copies a task for the change history, replacing its id, slot, node, generation and timestamps
+     * with the given values. The copy omits runtime details that the history does not need, such as
+     * network attachments and the container id.
      */
     private static Task with(
         Task task,

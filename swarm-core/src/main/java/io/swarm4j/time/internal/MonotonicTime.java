@@ -60,10 +60,10 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
   }
 
   /**
-   * Returns the origin of a wall clock, which is the time that the wall clock showed when the
-   * monotonic clock was at zero.
+   * Returns the wall-clock time that corresponds to zero on the monotonic clock. That time is
+   * called the origin of the wall clock.
    *
-   * @param time the time that the wall clock shows at this reading of the monotonic clock
+   * @param time the wall-clock time at the moment when this monotonic value was read
    */
   public Instant originOf(Instant time) {
     return time.minusNanos(nanos);

@@ -31,8 +31,8 @@ public final class PendingDeletions {
    * @param volume the name of the volume, or an empty string for all volumes of the scope
    */
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
-    // Completes a pending upgrade of the swarm first, because nodes of an older version would never
-    // confirm the deletion.
+    // Raises the swarm to the latest feature level first. Otherwise the node could run an older
+    // version of Swarm4J, which would never confirm the deletion.
     FeatureGate.finishUpgrade(tx);
     if (tx.node(node) != null) {
       String name = name(idOf(tx, scope), volume);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeCatalog {
   /**
-   * The first feature level (version of the data that all nodes understand) at which the swarm
-   * stores volumes.
+   * The lowest feature level at which the swarm stores volumes. The feature level is the version of
+   * the data format that all nodes understand.
    */
   public static final int LEVEL = 3;
 

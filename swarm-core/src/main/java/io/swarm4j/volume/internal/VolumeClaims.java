@@ -53,8 +53,8 @@ public final class VolumeClaims {
   }
 
   /**
-   * Returns the claim that records that a service's slot uses the volume under the given name, or
-   * null if there is none.
+   * Returns the volume's claim for the service, slot and mount source in {@code name}, or null if
+   * there is none. A claim is the stored record that a slot uses the volume.
    */
   static @Nullable Claim claim(Volume volume, VolumeName name) {
     String source = name.source();

@@ -53,7 +53,8 @@ final class NetworkBook {
   /**
    * Creates an instance that knows no networks yet.
    *
-   * @param later runs an action after a delay, and then retries the waiting allocations
+   * @param later a scheduler that runs the given action after the given delay. After the action,
+   *     the scheduler must retry the allocations that are waiting
    */
   NetworkBook(
       SubnetAllocator subnets,

@@ -189,9 +189,12 @@ final class TaskBook {
   }
 
   /**
-   * Adds the networks that a task needs when the kernel data plane isolates tenants. A tenant's
-   * task may need the default network of its scope. Routers (services such as reverse proxies that
-   * serve all tenants) and the tasks that they can reach need the ingress network.
+   * Returns the networks in {@code asked}, plus those that the task needs because the kernel data
+   * plane isolates tenants from each other.
+   *
+   * <p>A tenant's task may need its scope's default network for outbound traffic. A router is a
+   * service that serves all tenants, such as a reverse proxy. Both a router and the tasks that it
+   * can reach need the ingress network.
    */
   private Wishes isolated(Transaction scope, Service service, ServiceSpec spec, Wishes asked) {
     NetworkId ingress = networks.ingress();

@@ -218,10 +218,10 @@ public final class FrontendPlan {
   }
 
   /**
-   * Builds the balancer frontend for one port of a service.
+   * Builds the load balancer configuration for one port of a service.
    *
-   * @param node the node whose port this is, if the frontend prefers tasks on that node; otherwise
-   *     null
+   * @param node the node on which the port listens, if the balancer should prefer tasks on that
+   *     node; otherwise null
    */
   private Frontend frontend(
       ServiceFrontend place,

@@ -126,7 +126,10 @@ public final class LoopbackLease implements AutoCloseable {
     return new Subnet(Ip.v4(127, block, 0, 0), PREFIX);
   }
 
-  /** Releases the block. This method may be called more than once. */
+  /**
+   * Releases the block of loopback addresses, so that another swarm can lease it. This method may
+   * be called more than once.
+   */
   @Override
   public void close() {
     try {

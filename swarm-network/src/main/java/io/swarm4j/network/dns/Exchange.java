@@ -64,10 +64,11 @@ final class Exchange {
   }
 
   /**
-   * Delays a DNS query until the client's networking is set up, so that the client can connect to
-   * the addresses in the answer.
+   * Delays a DNS query until the networking of the task that sent it is set up. Otherwise the task
+   * could receive addresses to which it cannot connect yet.
    *
-   * @param later receives a copy of the query on the loop once the client is ready
+   * @param later is called on the event loop with a copy of the query once the task's networking is
+   *     ready
    * @return true if the query was delayed, or false if the caller must answer it now
    */
   boolean postpone(ByteBuffer query, InetSocketAddress asker, Consumer<ByteBuffer> later) {

@@ -50,8 +50,9 @@ public enum MemberNames {
   }
 
   /**
-   * Returns whether the task appears in DNS answers under this setting. A task that represents a
-   * standalone container does not appear while that container is stopped.
+   * Returns whether DNS answers include the task, which is once it is ready for {@link #READY} and
+   * once it is starting for {@link #STARTED}. A task that represents a standalone container is
+   * omitted while that container is stopped.
    */
   boolean include(Task task) {
     ContainerStatus container = task.status().container();

@@ -155,8 +155,9 @@ public final class PortAllocator {
   }
 
   /**
-   * Releases the ports that a service no longer requests, for use after {@link #assign} has failed.
-   * Other services may be waiting for these ports, for example when two services swap their ports.
+   * Releases the ports that a service holds but no longer requests. Call this method after {@link
+   * #assign} has failed, because other services may be waiting for those ports. Otherwise two
+   * services that swap their ports would block each other.
    *
    * @return whether any port was released
    */

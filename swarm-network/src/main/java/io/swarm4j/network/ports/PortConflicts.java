@@ -101,8 +101,9 @@ public final class PortConflicts {
   }
 
   /**
-   * Returns a fault for each conflicting published port, taking into account other services that
-   * change in the same step, such as two services that swap their ports.
+   * Returns a validation error for each published port of {@code spec} that conflicts with another
+   * service. If other services are updated together with this one, their new specs are used. Two
+   * services can therefore swap their ports.
    *
    * @param changed returns the spec that another service is about to get, or null if that service
    *     does not change

@@ -31,7 +31,7 @@ final class FailoverBench {
   private final List<BenchProcess> managers = new ArrayList<>();
   private final List<CountingWriter> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
-  // The index of a manager other than the one that was killed last. That manager knows the leader.
+  // The index of a manager that survived the last kill, and therefore knows the current leader.
   private int survivor;
   private final AtomicReference<Kill> open = new AtomicReference<>();
 

@@ -72,8 +72,9 @@ final class ConfirmedWrites {
   }
 
   /**
-   * Records a violation for each register whose history is not linearizable, and one if no call was
-   * answered at all.
+   * Checks that the workload's reads and writes of each test object were linearizable, and records
+   * a violation for each object where they were not. Also records a violation if no call was
+   * answered, because nothing could then be checked.
    */
   synchronized void check(Workload workload) {
     violations.addAll(workload.violations());

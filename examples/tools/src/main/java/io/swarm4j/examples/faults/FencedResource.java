@@ -90,8 +90,8 @@ final class FencedResource {
   }
 
   /**
-   * Returns the lease holder with the highest fencing token for the singleton and for each shard,
-   * by name.
+   * Returns the newest lease holder of the singleton and of each shard, keyed by the name of the
+   * singleton or shard. The newest holder is the one with the highest fencing token.
    */
   synchronized Map<String, Holder> holders() {
     Map<String, Holder> newest = new TreeMap<>();

@@ -30,8 +30,8 @@ final class MemberProgram {
   private static final int WRITES_PER_PERIOD = 20;
 
   /**
-   * The shortest pause of this process that must be detected. It is the time that a task has to
-   * stop when the cluster's failover time is set to its minimum.
+   * The shortest pause of this process that must be detected and reported. It equals the time that
+   * a task is given to stop under the shortest permitted failover time.
    */
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
 

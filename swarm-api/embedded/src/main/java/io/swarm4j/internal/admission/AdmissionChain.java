@@ -220,8 +220,9 @@ public final class AdmissionChain implements AutoCloseable {
     int start = whole.size();
     T result = request.get();
     List<Change> changes = AdmissionRun.changesSince(whole, start);
-    // The reads of the quota checks are not recorded for conflict detection, because the leader
-    // repeats these checks for a forwarded write.
+    // Runs the quota checks without recording what they read. When a follower forwards a write, the
+    // leader uses the recorded reads to detect conflicts. That is unnecessary here, because the
+    // leader repeats the quota checks itself.
     ReadSet.unrecorded(
         whole,
         () -> {

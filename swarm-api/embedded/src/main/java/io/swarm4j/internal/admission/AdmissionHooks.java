@@ -133,7 +133,9 @@ final class AdmissionHooks implements AutoCloseable {
       Thread.currentThread().interrupt();
       answer.completeExceptionally(stop);
     } catch (ExecutionException | TimeoutException failedOrLate) {
-      answer.complete(Optional.empty()); // This has no effect if the call has already failed.
+      // Completes the answer as empty after a timeout. If the hook has failed instead, the answer
+      // keeps that failure.
+      answer.complete(Optional.empty());
     }
     return answer;
   }

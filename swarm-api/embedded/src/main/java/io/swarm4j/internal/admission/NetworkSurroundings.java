@@ -28,7 +28,8 @@ public record NetworkSurroundings(
       new NetworkSurroundings(List.of(), List.of(), List.of());
 
   /**
-   * Returns a copy for a swarm whose user-space data plane supports only the given address ranges.
+   * Returns a copy that allows networks only within the given address ranges. It is used when the
+   * swarm has a user-space data plane, which supports no other addresses.
    */
   public NetworkSurroundings withCarried(List<Subnet> ranges) {
     return new NetworkSurroundings(foreignRoutes, planes, ranges);
@@ -89,8 +90,8 @@ public record NetworkSurroundings(
   }
 
   /**
-   * Returns a warning if the network is internal but the data plane cannot block its outbound
-   * traffic.
+   * Returns a warning if the spec asks for an internal network and the swarm uses the user-space
+   * data plane. That data plane cannot block the outbound traffic of tasks.
    */
   public Optional<String> shortfall(NetworkSpec spec) {
     return spec.internal() && !carried.isEmpty()

@@ -34,9 +34,8 @@ final class StateCapacity {
   private static final int SMALL = 64;
 
   /**
-   * The multiple of the manager's capacity for stored state up to which requests are still accepted
-   * from scopes (tenants) that store little. Requests that scale a service down have an even higher
-   * limit.
+   * The factor by which the stored state may exceed the manager's capacity for requests from
+   * tenants that store little. Requests that scale a service down have an even higher factor.
    */
   private static final double MAX_FOR_SMALL = 1.25;
 

@@ -119,8 +119,8 @@ public final class TemplateCheck {
 
     void text(String path, @Nullable String text) {
       if (text != null && text.contains("{{")) {
-        // Unclosed braces are more likely part of a password than a placeholder, so the text is
-        // treated as secret.
+        // Treats text with an unclosed "{{" as secret, so that error messages do not quote it. Such
+        // text is more likely to be a password than a template.
         boolean closed = text.indexOf("}}", text.lastIndexOf("{{")) >= 0;
         template(path, () -> closed ? Template.of(text) : Template.ofSecret(text));
       }

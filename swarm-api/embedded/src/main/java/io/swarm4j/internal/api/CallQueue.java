@@ -37,18 +37,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A reconciler that starts the queued calls of jobs in the order in which they reached the leader.
+ * A reconciler that starts a job run for each queued call of a job, in the order in which the calls
+ * reached the leader.
  *
- * <p>A queued call is stored as a <em>ticket</em>, which is a reserved record in the job's scope
- * that holds the call's parameters. Writing a ticket does not change the job, so a follower's write
- * does not conflict with the runs that callers on the leader start.
+ * <p>A queued call is stored as a <em>ticket</em>. A ticket is an internal record in the job's
+ * scope that holds the call's parameters. Writing a ticket does not modify the job itself. A call
+ * through a follower therefore does not conflict with runs that are started on the leader at the
+ * same time.
  *
- * <p>When the job may start another run, this reconciler replaces the oldest ticket with a run in
- * one revision. It drops a ticket that has expired or that its job no longer accepts. A caller that
- * is still waiting then submits its call again, and receives the reason.
+ * <p>When the job may start another run, this reconciler deletes the oldest ticket and starts its
+ * run in one commit. A ticket is dropped if it has expired or if the job no longer accepts the
+ * call. If the caller is still waiting, it then submits the call again, and that attempt fails with
+ * the reason.
  *
- * <p>A new leader restores the order from the revisions of the tickets. An instance is confined to
- * the leader's control loop.
+ * <p>A new leader restores the order of the queue from the revisions at which the tickets were
+ * written. An instance is confined to the leader's control loop.
  */
 public final class CallQueue implements Reconciler {
   /**

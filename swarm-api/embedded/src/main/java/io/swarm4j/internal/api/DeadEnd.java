@@ -133,10 +133,12 @@ final class DeadEnd {
   }
 
   /**
-   * Returns the highest number of task failures in any one slot of the service. Returns 0 for jobs
-   * and for services that were updated. Also returns 0 for containers that do not come from a
-   * {@code docker compose} project, because they may be failing only until an external system is
-   * up.
+   * Returns the highest number of task failures in any one slot of the service. The caller uses
+   * this count to stop waiting for a stack whose tasks keep crashing.
+   *
+   * <p>Returns 0 for a job and for a service that has been updated. Also returns 0 for a service
+   * that runs containers, unless it belongs to a {@code docker compose} project. Such containers
+   * may be failing only until an external system is up.
    */
   private int crashes(View view, Service service) {
     if (service.updateStatus() != null

@@ -288,8 +288,9 @@ final class JobCall {
       current.step = Step.ACCEPTED;
     } else {
       obstacle = hindrance;
-      // Resets the retry guard, because no earlier attempt has been committed. The answer comes
-      // from a confirmed state that has no record of this request.
+      // Resets the guard against running the request twice, because no earlier attempt has
+      // committed. The attempt that was just turned away saw an up-to-date state with no record of
+      // this request.
       current.guard = new RetryGuard(host.options().time());
       current.missedCommits = false;
       if (hindrance.equals(QUEUE_IS_FULL)) {

@@ -69,8 +69,9 @@ public final class TaskAccess implements AutoCloseable {
   }
 
   /**
-   * Creates an instance that can access only the tasks that are visible in {@code state}. It shares
-   * the threads of {@code whole}.
+   * Creates an instance that can access only the tasks that are visible in {@code state}.
+   *
+   * @param whole the unrestricted instance, whose threads the new instance shares
    */
   public TaskAccess(TaskAccess whole, StateAccess state) {
     this.waiting = whole.waiting;

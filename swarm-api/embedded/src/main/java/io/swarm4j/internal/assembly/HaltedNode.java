@@ -48,9 +48,9 @@ final class HaltedNode implements AutoCloseable {
   }
 
   /**
-   * Closes the halted node's sockets that are no longer needed, and returns whether all are closed.
-   * Published ports are closed once the node is marked as down, and a task's sockets once the task
-   * has terminated or lost its addresses.
+   * Closes the sockets of a halted node that are no longer needed, and returns whether all its
+   * sockets are now closed. The published ports are closed when the node is marked as down. A
+   * task's sockets are closed when the task has terminated or lost its addresses.
    */
   synchronized boolean release(View view) {
     Node known = view.node(node);

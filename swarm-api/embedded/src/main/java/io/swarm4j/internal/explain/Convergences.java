@@ -110,8 +110,9 @@ public record Convergences(
   }
 
   /**
-   * Returns the status of a service that is blocked by a failed dependency or a paused node, or
-   * null if the service is not blocked.
+   * Returns a status that explains why a service cannot converge, if one of its dependencies has
+   * failed or its tasks are waiting for a paused node. Returns null otherwise, and also if the
+   * service's update is paused.
    */
   private @Nullable Verdict blocked(Service service) {
     if (ServiceWrites.isPaused(service)) {

@@ -20,14 +20,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The task counts of a service, compared with its current spec. The counts are not meant for jobs.
+ * Counts how many tasks of a service match its current spec, and how many have ended for good. It
+ * is not meant for jobs.
  *
  * @param wanted the desired number of tasks
  * @param running the number of tasks that run the current spec and are ready
  * @param completed the number of tasks that have completed and will not be restarted
  * @param givenUp the number of tasks that have failed and that the restart policy will not restart
  * @param changing whether some tasks have yet to start or be replaced
- * @param steadyAt the time at which the newest running task will have run long enough to count
+ * @param steadyAt the time at which the newest running task will have been up long enough to be
+ *     considered stable
  */
 public record Tally(
     int wanted, int running, int completed, int givenUp, boolean changing, Instant steadyAt) {
@@ -182,7 +184,10 @@ public record Tally(
         : heard.plus(steady);
   }
 
-  /** Returns whether a task is serving and runs the service's current spec. */
+  /**
+   * Returns whether a task runs the service's current spec and can receive traffic. A task on a
+   * disconnected node does not count.
+   */
   static boolean runs(View view, Service service, Task task) {
     return serves(view, task) && !OutdatedTasks.isOutdated(view, service, task);
   }

@@ -118,8 +118,8 @@ final class LocalTasks {
   }
 
   /**
-   * Returns the reason why the task's outgoing connections bypass the relays, including a remedy,
-   * or null if they pass through the relays.
+   * Explains why injected network faults cannot affect a task's outgoing connections, and what to
+   * do about it. Returns null if the connections pass through the relays that inject the faults.
    */
   @Nullable String bypass(LocalTask task) {
     String serverOnly =

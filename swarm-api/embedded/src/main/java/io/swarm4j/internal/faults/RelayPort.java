@@ -29,8 +29,8 @@ final class RelayPort implements RelayLoop.Relay {
   private static final int BACKLOG = 1024;
 
   /**
-   * The number of dummy connections that fill the accept queue. Linux queues two connections for a
-   * backlog of one.
+   * The number of dummy connections that fill the listener's accept queue, so that further
+   * connection attempts get no answer. With a backlog of one, Linux queues two connections.
    */
   private static final int FILLERS = 2;
 

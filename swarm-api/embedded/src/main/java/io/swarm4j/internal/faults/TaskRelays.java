@@ -52,7 +52,7 @@ final class TaskRelays implements BackendRelays {
   }
 
   /**
-   * Identifies a reusable relay port.
+   * The key under which an open relay port is cached for reuse.
    *
    * @param owner the task whose exit closes the port
    */

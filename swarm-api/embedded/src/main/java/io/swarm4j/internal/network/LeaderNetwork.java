@@ -202,8 +202,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Returns a future that completes when the data planes of other machines must have drained a
-   * task's connections. This process cannot observe those connections, so it always waits for the
+   * Returns a future that completes when a task's connections on other machines can be assumed to
+   * have drained. This process cannot observe those connections, so the future always waits for the
    * full drain period.
    */
   private CompletableFuture<@Nullable Void> drainedElsewhere(View view, Task task) {

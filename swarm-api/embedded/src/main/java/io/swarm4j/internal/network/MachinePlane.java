@@ -53,7 +53,10 @@ public final class MachinePlane implements AutoCloseable {
     return leased;
   }
 
-  /** Starts the data plane on the addresses that {@link #lease} has leased. */
+  /**
+   * Starts the data plane on the block of loopback addresses that an earlier call of {@link #lease}
+   * has reserved.
+   */
   public void start(Supplier<View> views, ChangeFeed feed) {
     start(views, feed, leased::holds, null, new Discovery(views, leased::holds), null);
   }

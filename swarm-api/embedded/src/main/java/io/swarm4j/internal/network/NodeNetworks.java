@@ -65,8 +65,8 @@ public final class NodeNetworks implements ManagerNetwork {
   }
 
   /**
-   * Returns the constraints that the given data planes place on the swarm's networks. Blocks while
-   * it reads the routing tables of the machines on which the data planes run.
+   * Returns the restrictions that new networks must respect, such as the routes already in use on
+   * the hosts of the given data planes. Blocks while it reads the routing tables of those hosts.
    */
   static NetworkSurroundings around(List<NodeNetwork> planes) {
     return new NetworkSurroundings(

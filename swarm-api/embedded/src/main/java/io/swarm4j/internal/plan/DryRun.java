@@ -115,8 +115,8 @@ public final class DryRun implements AutoCloseable {
     // Omits the reconciler that expires the stored records of committed transactions. It would load
     // all these records, and has no effect on a plan.
     components.removeIf(Receipts.class::isInstance);
-    // Omits the reconciler that starts queued job calls, because these calls are not part of a
-    // plan.
+    // Omits the reconciler that starts queued job runs, because a dry run does not predict those
+    // runs.
     components.removeIf(CallQueue.class::isInstance);
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);

@@ -52,8 +52,9 @@ final class ControllerFeedback {
   private Duration pause = Duration.ZERO;
 
   /**
-   * Records a finished controller call, and returns whether the call continues a feedback loop, in
-   * which the controller's own writes keep triggering it.
+   * Records that a controller call has finished, and returns whether the call counts as part of a
+   * feedback loop. In a feedback loop, the controller's own writes keep causing the controller to
+   * be called again.
    */
   boolean continues(Cause cause, Effect effect) {
     if (cause == Cause.TIMER

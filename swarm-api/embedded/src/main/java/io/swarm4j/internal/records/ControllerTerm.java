@@ -154,7 +154,10 @@ final class ControllerTerm {
     return items.computeIfAbsent(name, Item::new);
   }
 
-  /** The scheduling state of one record that is being reconciled or is waiting for a timer. */
+  /**
+   * Tracks when the controller must next be called for one record. An instance exists only while a
+   * controller call or a timer is pending for that record.
+   */
   private final class Item {
     private final String name;
     private @Nullable ControllerCall call;
@@ -256,8 +259,9 @@ final class ControllerTerm {
       }
       boolean loops = feedback.continues(why, effect);
       if (loops
-          // Also starts the timer if none is running, because the timer keeps this record's
-          // scheduling state alive until the watch has delivered the controller's own writes.
+          // Also starts the timer without a feedback loop, unless it is already running. A pending
+          // timer keeps this item from being discarded before the watch delivers the controller's
+          // own writes, which the item must recognize.
           || calm == null) {
         Objects.requireNonNullElse(calm, Timer.NONE).cancel();
         calm =

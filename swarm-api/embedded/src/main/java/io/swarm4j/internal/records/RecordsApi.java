@@ -56,7 +56,13 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
     return own;
   }
 
-  /** Validates a record name or request id, and returns it unchanged. */
+  /**
+   * Validates a record name or request id, and returns it unchanged. It must be non-empty, within
+   * the length limit and free of control characters.
+   *
+   * @param type the type of object to name in the error message
+   * @param component the field to name in the error message
+   */
   static String checked(String type, String component, String name) {
     boolean fits = name != null && !name.isEmpty() && name.length() <= MAX_NAME_LENGTH;
     Check.of(type)

@@ -16,13 +16,14 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives route handlers access to the node's swarm, and throws Docker's error if the node is not a
- * member or not a manager. The returned swarm is always confined to one scope: a tenant's scope, or
- * otherwise the default scope.
+ * Gives the Engine API's route handlers access to the swarm of this node. The methods throw
+ * Docker's error if the node is not in a swarm, or is not a manager when one is required. The
+ * {@code Swarm} that they return sees only one scope, which is the tenant's scope or the default
+ * scope.
  *
  * @param seat the node that serves the requests
- * @param strict whether a worker rejects manager-only requests, as Docker does, even if it could
- *     have a manager carry them out
+ * @param strict whether a worker rejects manager-only requests as Docker does, even if it could
+ *     forward them to a manager
  * @param engine the node's container engine, which handles requests that do not concern the swarm,
  *     or null if there is none
  * @param containers the index of tasks by container id, or null if there are few enough tasks to

@@ -148,8 +148,8 @@ public final class Endpoint implements AutoCloseable {
    * @param granted the highest permission that the caller has
    */
   public CompletionStage<Response> answer(Request request, Permission granted) {
-    // Start recording events first, so that a client can later query the events that this request
-    // causes.
+    // Starts recording events before handling the request, so that a client can later query the
+    // events that the request causes.
     events.prepare();
     String caller = Actor.current();
     ApiVersion version = ApiVersion.of(request);

@@ -71,8 +71,8 @@ public final class ClusterJson {
           Map<String, Long> settings = new LinkedHashMap<>(present.raftSettings());
           for (String name : RAFT.keySet()) {
             Long given = raft.maybeNumber(name);
-            // An absent value or 0 keeps the current setting, except that 0 is a valid
-            // KeepOldSnapshots.
+            // Keeps the current setting if the client sends no value or 0. The exception is
+            // KeepOldSnapshots, for which 0 is a real value.
             if (given != null && (given != 0 || name.equals(KEPT))) {
               settings.put(name, given);
             }

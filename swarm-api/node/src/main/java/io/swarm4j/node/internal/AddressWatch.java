@@ -122,8 +122,8 @@ final class AddressWatch {
   }
 
   /**
-   * Returns the addresses in use that the host once had but no longer has. An address that the host
-   * never had is not considered lost, because it may be translated by NAT.
+   * Returns the node's addresses that have disappeared from the host's interfaces. An address that
+   * was never on an interface does not count, because NAT may forward it to the host.
    */
   private List<String> lost(HostAddresses present) {
     inUse().filter(present::has).forEach(had::add);

@@ -104,8 +104,8 @@ public final class MemberNode implements AutoCloseable {
   private static final Duration LAST_STEPS = Duration.ofSeconds(2);
 
   /**
-   * How long the only manager of a swarm waits to become the leader before its agent looks for
-   * other managers.
+   * How long a node that is its swarm's only manager waits to elect itself leader. After this time,
+   * the node starts looking for other managers anyway.
    */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
 
@@ -752,8 +752,8 @@ public final class MemberNode implements AutoCloseable {
    * @throws UnavailableException if the leader cannot be reached
    */
   public void drain(Duration limit) {
-    // Records on disk that the node is drained before it asks the leader, in case the leader's
-    // response is lost.
+    // Writes the drain marker to disk before asking the leader. Even if the leader's response is
+    // lost, the node then knows after a restart that it must end the drain.
     directory.saveDrained(true);
     Drained drained =
         Joining.await(calls.call(NodeProtocol.DRAIN, new DrainRequest(true), LEAVE_LIMIT));

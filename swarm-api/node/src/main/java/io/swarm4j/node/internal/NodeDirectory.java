@@ -428,7 +428,11 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns whether this node may have drained itself before its last shutdown. */
+  /**
+   * Returns whether the marker file exists that this node writes before it asks the leader to drain
+   * it for a shutdown. The request may not have reached the leader, so the node is not necessarily
+   * drained.
+   */
   boolean isDrained() {
     return Files.exists(path.resolve(DRAINED));
   }

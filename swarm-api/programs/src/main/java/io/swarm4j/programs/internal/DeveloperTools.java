@@ -87,9 +87,9 @@ final class DeveloperTools {
   }
 
   /**
-   * Rewrites a JDWP option that listens on all addresses so that it listens on the task's address.
-   * Native code opens the debugger's port and bypasses the Java agent, so the port would otherwise
-   * be taken for all tasks on this machine.
+   * Rewrites a JDWP debugger option that listens on all addresses, so that it listens only on the
+   * task's address. Otherwise one task would occupy the debugger port for all tasks on this
+   * machine. Swarm4J's Java agent cannot redirect this socket, because native code opens it.
    */
   static String onOwnAddress(String text) {
     return JDWP_ON_ALL_ADDRESSES.matcher(text).replaceAll("$1\\${address}:");

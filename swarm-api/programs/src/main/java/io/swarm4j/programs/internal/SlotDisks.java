@@ -205,8 +205,9 @@ final class SlotDisks {
   }
 
   /**
-   * Returns the folder with the files that successive tasks of a slot (a replica position such as
-   * {@code web.2}) share. Deletes the slot's earlier folders that no running task uses.
+   * Returns the folder in which a task keeps its files. Successive tasks of the same replica slot,
+   * such as {@code web.2}, normally reuse one folder. Deletes the slot's other folders unless a
+   * running task uses them.
    */
   private static Path open(Path slot, TaskContext task, List<Disk> running) throws IOException {
     Path marker = Folders.createPrivate(slot).resolve("current");

@@ -43,8 +43,9 @@ final class HostFirewall {
   }
 
   /**
-   * Returns a difference for each iptables back end whose forwarding rules are missing or
-   * misplaced. Such rules can block published ports or bypass the operator's rules.
+   * Reports each iptables back end in which the rules that accept the swarm's forwarded traffic are
+   * missing or misplaced. This can block published ports, or let traffic bypass the operator's own
+   * rules.
    */
   List<Difference> differences() {
     List<Difference> found = new ArrayList<>();

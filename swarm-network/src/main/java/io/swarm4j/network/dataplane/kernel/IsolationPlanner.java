@@ -178,9 +178,11 @@ final class IsolationPlanner {
   }
 
   /**
-   * Returns the network attachment that carries the default route of a tenant's task, or null if
-   * the task has only internal networks besides the ingress network. Published ports on the task's
-   * own node also forward to this attachment.
+   * Returns the network attachment through which a tenant's task has its default route. Published
+   * ports on the task's own node also forward to this attachment.
+   *
+   * <p>The result is the first IPv4 attachment to a network that is neither internal nor the
+   * ingress network, or null if there is none.
    */
   static @Nullable Attachment wayOut(State state, Task task) {
     for (Attachment attachment : task.attachments()) {

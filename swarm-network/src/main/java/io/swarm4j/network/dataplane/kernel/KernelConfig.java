@@ -269,7 +269,10 @@ public record KernelConfig(
    * @param node the other node's address on the underlying network
    */
   public record Remote(Ip address, Ip link, Ip node) {
-    /** Creates a remote endpoint for an IPv4 address. */
+    /**
+     * Creates an entry for an IPv4 overlay address on another node. The MAC address is derived from
+     * {@code address} itself.
+     */
     public Remote(Ip address, Ip node) {
       this(address, address, node);
     }

@@ -231,8 +231,8 @@ final class KernelState {
     // scope must be isolated for as long as its bridge exists.
     IsolationTable both = isolation(after).withOverlaysOf(isolation(before));
     change(isolation(before), both);
-    // The order matters. The device changes first stop the traffic to removed endpoints, and the
-    // NAT rules that send traffic to new endpoints take effect afterwards.
+    // Changes the devices before the NAT rules. Traffic to removed endpoints then stops before the
+    // NAT rules begin to send traffic to new endpoints.
     devices.change(before.overlays(), after.overlays(), port(after));
     routing.change(before.overlays(), after.overlays());
     NatTable old = NatTable.ofHost(before.without(after));

@@ -172,8 +172,8 @@ final class StaleFlows {
       table.forEachSlot(
           kind,
           (key, endpoint) -> {
-            // Splits the map key into its fields. The last three are the protocol, the port and the
-            // slot number.
+            // Splits the key of the nft map into its fields. The last three fields are the
+            // protocol, the port and the number of the load-balancing entry.
             List<String> parts = List.of(key.split(" \\. ", -1));
             if (parts.get(parts.size() - 3).equals(UDP_NUMBER)) {
               pairs.add(parts.get(parts.size() - 2) + AND + first(endpoint));

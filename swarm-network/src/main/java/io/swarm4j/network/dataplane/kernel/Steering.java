@@ -42,7 +42,10 @@ final class Steering {
 
   private Steering() {}
 
-  /** Returns the nft commands that add the marking chains to the host's table. */
+  /**
+   * Returns the nft commands that add this class's chains to the host's NAT table. The chains mark
+   * the packets that must be routed into an overlay network.
+   */
   static List<String> create(Family family) {
     String from = family.word + " saddr @";
     String to = family.word + " daddr @";

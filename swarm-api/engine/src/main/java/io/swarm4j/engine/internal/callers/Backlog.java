@@ -46,9 +46,9 @@ final class Backlog {
   private static final long WARNING_INTERVAL = Duration.ofMinutes(1).toNanos();
 
   /**
-   * The cap on the waiting time by which buffered bytes are weighted when a connection is chosen
-   * for closing, in nanoseconds. Without this cap, one paused client would count for more than a
-   * flood of new connections.
+   * The cap on how long buffered bytes count as having waited, in nanoseconds. When a connection
+   * must be closed, each connection's unread bytes are multiplied by their waiting time. Without
+   * the cap, one paused client would outweigh a flood of new connections.
    */
   private static final long STALLED = Duration.ofSeconds(1).toNanos();
 
@@ -65,8 +65,9 @@ final class Backlog {
   private long total;
 
   /**
-   * The number of connections that had buffered bytes when all connections were last measured. They
-   * are measured again when this number doubles, which also drops closed connections.
+   * The size of {@link #behind} after the buffers of all connections were last measured. When that
+   * set has grown to more than twice this size, all connections are measured again, which removes
+   * the closed ones from the set.
    */
   private int measured;
 
@@ -79,10 +80,11 @@ final class Backlog {
   }
 
   /**
-   * Wraps a response so that its buffered bytes count against the limit.
+   * Wraps a response so that the bytes that its client has not read yet count against the limit on
+   * buffered bytes for all connections.
    *
-   * @param kept the number of bytes that the source of a streamed response retains until the stream
-   *     ends
+   * @param kept additional bytes to count, which the producer of a streamed response keeps in
+   *     memory until the stream ends
    */
   Response count(String scope, Response response, long kept) {
     if (response instanceof Response.Streamed streamed) {

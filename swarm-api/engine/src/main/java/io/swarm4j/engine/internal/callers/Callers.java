@@ -172,8 +172,8 @@ public final class Callers implements AutoCloseable {
   }
 
   private CompletionStage<Identity> identifyAgain(Credential credential, View state) {
-    // A swarm-issued certificate is checked without calling the application, so it needs no
-    // timeout.
+    // Applies a timeout only if the check may call the application's authentication callback. A
+    // certificate that the swarm has issued is checked without that callback.
     return credential instanceof Credential.Issued
         ? CompletableFuture.completedFuture(identify(credential, state))
         : inTime(() -> identify(credential, state));

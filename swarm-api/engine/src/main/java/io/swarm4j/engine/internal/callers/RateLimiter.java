@@ -18,8 +18,8 @@ final class RateLimiter {
   private static final long NANOS_PER_BYTE_SENT = 62; // This allows 16 MB per second.
 
   /**
-   * The factor by which a request's processing time is charged. With a factor of 20, a scope can
-   * keep a thread busy for a twentieth of the time.
+   * The multiplier that converts a request's processing time into its cost in the token bucket.
+   * With a multiplier of 20, one scope can keep a thread busy for a twentieth of the time.
    */
   private static final int PER_WORK = 20;
 
@@ -62,7 +62,10 @@ final class RateLimiter {
     charge(Duration.ofNanos(received * NANOS_PER_BYTE_RECEIVED + sent * NANOS_PER_BYTE_SENT), now);
   }
 
-  /** Charges one line or chunk of a stream, and returns how long the next one must be delayed. */
+  /**
+   * Counts one line or chunk of a streamed response against the rate limit, and returns how long to
+   * wait before sending the next one.
+   */
   Duration streamed(long bytes, long now) {
     return charge(PER_PIECE.plusNanos(bytes * NANOS_PER_BYTE_SENT), now);
   }

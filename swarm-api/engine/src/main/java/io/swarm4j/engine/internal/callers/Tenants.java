@@ -99,7 +99,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   }
 
   /**
-   * Returns the endpoint and limits of a scope, and creates them on first use.
+   * Returns the Engine API handler and rate limits for a scope, and creates them on first use.
    *
    * @param id the id of the scope, or null for the default scope
    * @throws io.swarm4j.model.NotFoundException if the scope has been removed

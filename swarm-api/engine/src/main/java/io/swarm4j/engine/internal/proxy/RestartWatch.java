@@ -54,9 +54,9 @@ final class RestartWatch implements AutoCloseable {
   }
 
   /**
-   * Blocks until the engine closes an idle connection, and then completes the future. One ping is
-   * sent first, because an engine that shuts down waits for connections that have not sent a
-   * request yet.
+   * Opens an idle connection to the container engine, blocks until the engine closes it, and then
+   * completes {@code restart}. One ping is sent first. Otherwise the connection would delay the
+   * engine's shutdown, which waits for connections that have not sent a request yet.
    */
   private void awaitEnd(CompletableFuture<Boolean> restart) {
     try (SocketChannel connection = SocketChannel.open(engine)) {

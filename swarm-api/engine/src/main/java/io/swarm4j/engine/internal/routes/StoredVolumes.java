@@ -128,8 +128,9 @@ final class StoredVolumes {
   }
 
   /**
-   * Returns whether a volume passes the client's filters. A volume that belongs to a service's slot
-   * (a replica position such as {@code web.2}) is not dangling, even if no task currently uses it.
+   * Returns whether a volume passes the client's filters. For the {@code dangling} filter, a volume
+   * counts as in use if it belongs to a replica such as {@code web.2}, even if no task currently
+   * mounts it.
    */
   private boolean passes(Volume volume, Filters filters) {
     return filters.matches("name", volume.name())

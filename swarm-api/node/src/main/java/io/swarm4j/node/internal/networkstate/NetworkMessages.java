@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolean resumable) {
   /**
-   * The target number of objects in one message. This is roughly the amount that a slow worker
-   * occupies in the leader's buffers.
+   * The target number of objects in one network state message. The leader buffers roughly this many
+   * objects for a worker node that reads slowly.
    */
   static final int PART = 1000;
 

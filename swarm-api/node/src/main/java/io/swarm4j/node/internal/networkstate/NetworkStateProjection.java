@@ -95,9 +95,12 @@ final class NetworkStateProjection {
   }
 
   /**
-   * Returns the node state to publish, in which an {@code UNKNOWN} worker appears as {@code READY}.
-   * A worker that has not reached a new leader yet still carries traffic. Publishing its real state
-   * would send every worker two updates about every other worker after each election.
+   * Returns the state of a node to send to the data planes. A worker whose state is {@code UNKNOWN}
+   * is reported as {@code READY}.
+   *
+   * <p>After an election, a worker is {@code UNKNOWN} until it reaches the new leader, but it still
+   * carries traffic. Reporting that state would send each worker two updates about every other
+   * worker after each election.
    */
   private static Node.NodeState state(Node node) {
     boolean awaited =

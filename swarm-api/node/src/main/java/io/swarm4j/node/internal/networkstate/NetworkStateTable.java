@@ -68,8 +68,8 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the encoded object in the form in which a worker node receives it, or null if the
-     * worker does not need the object.
+     * Returns this row's object encoded for one worker node, without the parts that the worker does
+     * not need. Returns null if the worker does not need the object at all.
      *
      * @param interest the part of the network state that the worker needs
      */
@@ -127,9 +127,11 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the topics (subscription keys, usually network ids) of the worker nodes to which this
-     * update may make a difference. If only a node's network attachments have changed, the result
-     * contains just the affected networks, so that workers on other networks are not notified.
+     * Returns the topics whose subscribers must be notified of this update. Worker nodes subscribe
+     * to topics, which are usually network ids.
+     *
+     * <p>If the updated object is a node and only its network attachments have changed, the result
+     * contains just the affected networks. Workers on other networks are then not notified.
      */
     Set<NetworkId> audience() {
       if (before != null

@@ -163,8 +163,9 @@ public final class SavedNetworkState implements AutoCloseable {
   }
 
   /**
-   * Waits for the next change of an idle state, or for a timeout, and then triggers one check. A
-   * busy state is checked on a timer instead of after each commit.
+   * Waits until the network state changes or a timeout expires, and then checks once whether the
+   * state must be saved. It is used only while the state is idle. While changes are frequent, a
+   * timer triggers the checks instead, to avoid one check per commit.
    */
   private final class Wait implements ChangeFeed.Listener {
     private Timer timer = Timer.NONE;

@@ -61,8 +61,9 @@ public final class CertificateAuthority {
   static final Duration BACKDATED = Duration.ofHours(1);
 
   /**
-   * Returns the time at which a certificate was issued, assuming that it was backdated by an hour.
-   * A certificate from another authority may appear newer than it is.
+   * Returns the time at which a certificate was issued. This class starts each certificate's
+   * validity an hour before issuing it, so the result is {@code notBefore} plus one hour. For a
+   * certificate from another authority, the result may therefore be too late.
    */
   static Instant issued(X509Certificate certificate) {
     return certificate.getNotBefore().toInstant().plus(BACKDATED);

@@ -47,11 +47,11 @@ public final class Renewal implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Creates a renewal for the credentials in {@code own}.
+   * Creates an object that renews the node certificate in {@code own}.
    *
    * @param desk sends a certificate request to the leader
-   * @param renewed is called once the new credentials are in use; for a manager, it also receives
-   *     the Raft group
+   * @param renewed is called once the new credentials are in use. If the node is a manager, the
+   *     second argument describes its Raft group
    */
   public Renewal(
       OwnCredentials own,

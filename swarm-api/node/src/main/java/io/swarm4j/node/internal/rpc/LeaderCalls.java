@@ -208,8 +208,12 @@ public final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Ends the try with the number {@code which} and runs {@code then}, unless that try has already
-     * ended. A try ends either with its response or by being abandoned.
+     * Finishes the current request to a manager and runs {@code then}. A request finishes either
+     * when its response arrives or when it is abandoned, so the later of these two events does
+     * nothing.
+     *
+     * @param which the sequence number of the request; nothing happens if a newer request has been
+     *     sent
      */
     private void end(int which, Runnable then) {
       if (which == tries && asking.remove(this) != null) {

@@ -36,8 +36,8 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   private static final Logger LOG = LoggerFactory.getLogger(SessionCalls.class);
 
   /**
-   * The number of heartbeat periods without a message after which another process may take over a
-   * node's identity.
+   * How many heartbeat periods a node's session must be silent before a different process may
+   * connect with the same node id.
    */
   private static final double QUIET_BEATS = 1.2;
 
@@ -216,8 +216,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
 
     /**
-     * Returns whether this session belongs to a process other than {@code newcomer} and has sent a
-     * message recently.
+     * Returns whether a different process is still using this session's node identity. A process
+     * counts as using the identity if it has sent a message recently.
+     *
+     * @param newcomer identifies the process that wants to connect as the same node
      */
     boolean isTakenBy(String newcomer) {
       Duration beat = manager.store().view().cluster().spec().heartbeatPeriod();

@@ -41,10 +41,11 @@ public final class Datagrams {
   private record Answer(String text, long at) {}
 
   /**
-   * A destination as the program specified it.
+   * The address to which the program sent a datagram, before the datagram was redirected to a port
+   * of this machine.
    *
-   * @param owner the task address and port that owned the actual machine port at the time of
-   *     sending; empty if unknown
+   * @param owner the address and port of the task that was using that machine port when the
+   *     datagram was sent, or an empty string if unknown
    */
   private record Destination(InetSocketAddress address, String owner) {
     boolean isTakenOverBy(String sender) {

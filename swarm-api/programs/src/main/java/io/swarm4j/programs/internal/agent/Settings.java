@@ -8,9 +8,9 @@ import java.util.Objects;
  */
 public final class Settings {
   /**
-   * The name of the environment variable that passes the Java agent's settings. Its value has the
-   * port, the token, the task's address, the flags {@link #MAPPED} and {@link #RELAYED}, and the
-   * host name, separated by spaces.
+   * The name of the environment variable through which the node passes settings to the Java agent.
+   * The value consists of these fields, separated by spaces: {@code PORT}, {@code TOKEN}, {@code
+   * ADDRESS}, {@code MAPPED}, {@code RELAYED} and the host name.
    */
   public static final String VARIABLE = "SWARM4J_AGENT";
 
