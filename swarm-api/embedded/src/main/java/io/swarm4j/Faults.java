@@ -189,8 +189,9 @@ public interface Faults {
   /**
    * Ends all faults, and waits until the nodes are ready again.
    *
-   * @throws io.swarm4j.model.ConflictException after all faults have ended, if a task that started
-   *     during a fault could have bypassed that fault
+   * @throws io.swarm4j.model.ConflictException if a task that started during a fault may have been
+   *     unaffected by it, such as a native program whose connections cannot be intercepted. All
+   *     faults have still ended
    */
   void heal();
 
@@ -254,8 +255,9 @@ public interface Faults {
     /**
      * Ends the fault. Further calls have no effect.
      *
-     * @throws io.swarm4j.model.ConflictException after the fault has ended, if a task that started
-     *     during the fault could have bypassed it
+     * @throws io.swarm4j.model.ConflictException if a task that started during the fault may have
+     *     been unaffected by it, such as a native program whose connections cannot be intercepted.
+     *     The fault has still ended
      */
     @Override
     void close();

@@ -27,8 +27,8 @@ import java.util.SortedMap;
 public interface SwarmTransaction {
 
   /**
-   * A handle to an object that a transaction has written, through which the object can be given an
-   * owner.
+   * A handle to an object that a transaction has written. Call {@link #ownedBy} to have the object
+   * removed together with a stored record.
    */
   interface Written {
     /**

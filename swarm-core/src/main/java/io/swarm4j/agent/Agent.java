@@ -435,9 +435,10 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Stops all tasks gracefully and closes the session, for a node whose swarm keeps running. Unlike
-   * {@link #retire}, this reports each stopped task to the leader, so that the task is replaced
-   * immediately. This method may be called from any thread.
+   * Stops all tasks gracefully and closes the session. Use this method when this node shuts down
+   * but the rest of the swarm keeps running. Unlike {@link #retire}, it reports each stopped task
+   * to the leader, so that the task is replaced immediately. This method may be called from any
+   * thread.
    *
    * @param limit the maximum grace period for any task
    * @return a stage that completes once all tasks have ended and the leader has acknowledged that.

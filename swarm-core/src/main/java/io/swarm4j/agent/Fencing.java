@@ -69,8 +69,9 @@ final class Fencing {
   }
 
   /**
-   * Moves the timers that stop tasks when their leases expire to a separate loop. This must be
-   * called before the first task starts.
+   * Sets the loop that runs the lease timers, which stop a task when its lease expires. A separate
+   * loop keeps these timers working while the agent's loop is blocked. This must be called before
+   * the first task starts.
    */
   void watchOn(Loop newWatchdog) {
     watchdog = newWatchdog;

@@ -214,8 +214,8 @@ final class NodeMeter {
   }
 
   /**
-   * Returns the resource usage totals that the leader has not stored yet. This node keeps them so
-   * that they survive a change of leader.
+   * Returns the cumulative resource usage of tasks that the leader has not stored yet. This node
+   * keeps these figures so that they are not lost if the leader changes.
    */
   List<Sample> remembered() {
     return remembered.values().stream().map(Remembered::totals).toList();

@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Probes the declared TCP ports of a started task until the task listens on them. This class is
  * confined to the agent's loop.
  *
- * <p>The task must listen on the targets of all its published ports, and on at least one port.
- * After that, ports that are only exposed are awaited for just a few seconds, because they may
- * never open, like a debugger's port. For a service of a {@link ComposeProject}, published ports
- * are treated like exposed ports.
+ * <p>The task must listen on the target port of every published port. It must also listen on at
+ * least one port, even if none is published. Once both conditions hold, the watch waits only a few
+ * more seconds for the remaining exposed ports. Those may never open, as with a debugger's port.
+ *
+ * <p>A service of a {@link ComposeProject} need not open all its published ports, so they are
+ * treated like exposed ports.
  */
 final class PortWatch implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(5);

@@ -56,8 +56,8 @@ final class TaskFiles {
   }
 
   /**
-   * Updates the secret and config files of a running task whose latest assignment has newer
-   * versions, if their change policy allows that.
+   * Replaces the secret and config files of the running task if the leader has sent newer versions.
+   * A file is replaced only if its change policy allows that.
    */
   void refresh() {
     ContainerStatus running = run.status().container();

@@ -202,7 +202,8 @@ final class TaskRun {
               : new TaskStatus(
                   TaskState.STARTING, loop.now(), "starting", "", null, known.container());
       Container running = Objects.requireNonNull(container);
-      // The previous run of the node did not get to report the container's status, so fetch it now.
+      // Fetches the container's status if the leader has none. This happens if the node restarted
+      // before it could report that status.
       if (known.container() == null) {
         then(running.start(), this::found);
       } else {

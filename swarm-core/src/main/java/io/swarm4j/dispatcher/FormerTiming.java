@@ -75,9 +75,9 @@ final class FormerTiming {
   }
 
   /**
-   * Returns the time by which a task that depends on a lease must have stopped. This is {@code
-   * end}, or a later time if the task's node may still use a longer lease from before a change of
-   * the swarm's settings.
+   * Returns the time by which a task must have stopped because its lease has expired. This is
+   * normally {@code end}. It is later if the swarm's settings have shortened leases recently,
+   * because the task's node may not have received that change and may still use the longer lease.
    */
   MonotonicTime extend(MonotonicTime end, State state, Task task) {
     return until != null && state.specOf(task).isFenced()

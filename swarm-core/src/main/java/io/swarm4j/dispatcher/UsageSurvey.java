@@ -81,8 +81,8 @@ final class UsageSurvey {
     this.streams = streams;
     this.ledger = ledger;
     this.at = loop.now();
-    // Waits for disconnected nodes only shortly after an election, while they may still be
-    // connecting to the new leader.
+    // Sets the time until which queries to disconnected nodes are retried. This period is counted
+    // from the election, because nodes may still be connecting to the new leader during it.
     this.awaitNodesUntil = handover.ledSince().plus(UsageRequest.LIMIT);
   }
 

@@ -125,8 +125,8 @@ public record Cluster(
   }
 
   /**
-   * Creates a cluster object for a swarm that has never been rebalanced and has no client
-   * authority.
+   * Creates a cluster object for a swarm that has never rebalanced its tasks and has never issued a
+   * client certificate.
    *
    * @param id the id of the swarm
    * @param meta the version and timestamps of this object

@@ -60,7 +60,10 @@ public record RolloutRecord(
     return new RolloutRecord(kind, fromVersion, toVersion, startedAt, at, newOutcome, newCause);
   }
 
-  /** {@return a copy of this record for a paused rollout that is in progress again} */
+  /**
+   * {@return a copy of this record that marks the rollout as in progress again} This is used when a
+   * paused rollout resumes.
+   */
   public RolloutRecord resumed() {
     return new RolloutRecord(kind, fromVersion, toVersion, startedAt, null, Outcome.UNDER_WAY, "");
   }

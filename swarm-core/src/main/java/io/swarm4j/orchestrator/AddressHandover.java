@@ -53,7 +53,10 @@ final class AddressHandover {
         && lack.resource().equals("address");
   }
 
-  /** Stops the tasks whose addresses are needed by their replacements. */
+  /**
+   * Stops each old task whose replacement cannot get an IP address until the old task releases its
+   * own.
+   */
   void work(Transaction tx) {
     if (successors.isEmpty()) {
       return;

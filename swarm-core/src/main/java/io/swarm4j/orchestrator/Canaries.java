@@ -81,8 +81,9 @@ final class Canaries {
   }
 
   /**
-   * Checks whether a task's status is current, which requires that its node is ready. After a
-   * change of leader, the node must register again first.
+   * Checks whether the task's stored status can be trusted to be up to date. That is the case only
+   * while the task's node is ready. After a change of leader, a node is not ready until it has
+   * registered with the new leader.
    */
   static boolean isConfirmed(Transaction state, Task task) {
     Node node = PendingStarts.nodeOf(state, task);
@@ -105,9 +106,11 @@ final class Canaries {
   }
 
   /**
-   * Turns the canaries into ordinary replicas, and removes surplus old slots in the same
-   * transaction. Old slots that do not serve traffic are removed first. The canaries of a global
-   * service are removed instead, because its tasks are bound to nodes.
+   * Turns the canary tasks into ordinary replicas. Old replicas that then exceed the replica count
+   * are removed in the same transaction, starting with those that serve no traffic.
+   *
+   * <p>For a global service, the canaries are removed instead, because each of its tasks is bound
+   * to a node.
    *
    * @return the service without canary slots; the caller must store it
    */

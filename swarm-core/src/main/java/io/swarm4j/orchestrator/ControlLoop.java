@@ -463,8 +463,9 @@ public final class ControlLoop implements AutoCloseable {
     }
 
     /**
-     * Refreshes the result if it is an object that was written in this transaction. The caller thus
-     * receives exactly the committed version, including the changes that reconcilers have made.
+     * Replaces the request's return value with its latest version, if that value is an object that
+     * this transaction has written. Reconcilers may have changed the object after the request ran,
+     * and the caller must receive exactly the committed version.
      */
     @Override
     @SuppressWarnings("unchecked") // An id always refers to objects of one type.

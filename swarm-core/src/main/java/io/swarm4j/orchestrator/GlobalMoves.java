@@ -38,8 +38,8 @@ final class GlobalMoves {
   private final Set<ServiceId> changed = new LinkedHashSet<>();
 
   /**
-   * The timeout timer of each service whose tasks in {@link #leaving} are waiting for tasks on
-   * other nodes to start.
+   * One timer for each service with tasks in {@link #leaving}. Those tasks wait for tasks on other
+   * nodes to start, and the timer stops them if that takes too long.
    */
   private final Map<ServiceId, Timer> limits = new LinkedHashMap<>();
 
@@ -89,9 +89,9 @@ final class GlobalMoves {
   }
 
   /**
-   * Stops the tasks of global services that must leave their node and no longer have to wait for
-   * tasks on other nodes to start. Must be called after the tasks for all eligible nodes have been
-   * created.
+   * Stops tasks of global services on nodes that are no longer eligible. Such a task keeps running
+   * while its service's tasks on other nodes are starting, and is stopped here once that wait is
+   * over. Must be called after the tasks for all eligible nodes have been created.
    */
   void work(Transaction tx) {
     for (ServiceId id : changed) {

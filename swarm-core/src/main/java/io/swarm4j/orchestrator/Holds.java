@@ -30,8 +30,9 @@ final class Holds {
   private Holds() {}
 
   /**
-   * Returns a copy of the service whose current spec must wait for jobs, canaries or approval
-   * before it replaces tasks. The wait starts with the stage that runs the jobs.
+   * Returns a copy of the service whose update is on hold. The current spec replaces no tasks until
+   * the required jobs have run, the canary tasks are ready and any required approval is given. The
+   * jobs are the first of these stages.
    *
    * @param stable the version of the spec that tasks run in the meantime, or 0 for a new service
    * @param lastChange the revision of the service's previous change; see {@link

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LostNodes {
   /**
-   * The longest time for which a replacement task that has not started running counts against the
-   * cluster's limit of simultaneous replacements.
+   * How long a replacement task may take to start before it stops counting against the cluster's
+   * limit on simultaneous replacements.
    */
   private static final Duration MAX_MOVE = Duration.ofMinutes(1);
 
@@ -226,8 +226,8 @@ final class LostNodes {
   }
 
   /**
-   * Records that the task {@code standIn} temporarily replaces a task on an unreachable node. It
-   * counts against the limit of simultaneous replacements.
+   * Records that {@code standIn} temporarily replaces {@code task}, whose node is unreachable. The
+   * replacement counts against the cluster's limit on simultaneous replacements.
    */
   void standsIn(Transaction tx, Task task, NodeId node, Task standIn) {
     moves(tx, node, standIn);

@@ -182,9 +182,14 @@ final class Moves {
   }
 
   /**
-   * Moves a task off its node. The task is replaced immediately if it is not ready (except for
-   * rebalancing), if the move policy says so, or if the drain has timed out. Otherwise it is queued
-   * for a gradual move.
+   * Moves a task off its node. The task is normally queued, so that the service's tasks move
+   * gradually. It is replaced immediately in these cases:
+   *
+   * <ul>
+   *   <li>The task is not ready, and the move is not part of a rebalancing.
+   *   <li>The service's move policy asks for an immediate replacement.
+   *   <li>The node's drain has timed out.
+   * </ul>
    */
   void leave(Transaction tx, Service service, Task task, Departure departure) {
     if (mustGoNow(tx, service, task, departure)) {

@@ -41,7 +41,8 @@ final class NewTasks {
   }
 
   /**
-   * Creates a task that its node prepares but does not start until the leader releases it.
+   * Creates a task with the desired state {@code READY}. Its node prepares the task, but does not
+   * start it until the leader changes the desired state.
    *
    * @param iteration the number of the job run, or 0 if the service is not a job
    * @param reason the reason for waiting, which is shown in the task's status

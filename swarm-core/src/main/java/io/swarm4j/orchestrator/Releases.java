@@ -27,9 +27,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Advances held releases, which are spec changes that must wait before they replace any task. Such
- * a release passes through three stages: jobs, canaries and promotion. After the promotion, the
- * {@link Updater} replaces the remaining tasks.
+ * Advances held releases. A held release is a change of a service's spec that may not replace any
+ * task yet. It first waits for the required jobs, then for its canary tasks, and finally for its
+ * promotion. After the promotion, the {@link Updater} replaces the remaining tasks.
  *
  * <p>Each step is derived from the stored {@link Hold} and written atomically, so a new leader
  * continues where the previous leader stopped.

@@ -121,12 +121,15 @@ public final class RoleChanges implements Reconciler {
   }
 
   /**
-   * Makes a node a worker after it has been removed from the Raft group. If the node's record has
-   * changed since the removal began, the node may have rejoined, so it is removed again first. A
-   * worker is thus never left in the group.
+   * Completes a demotion by changing the node's role to worker. Called after the node has been
+   * removed from the Raft group.
    *
-   * <p>If the node has been promoted again in the meantime, that takes effect only after the
-   * demotion is committed, so that all nodes can observe it.
+   * <p>If the stored node has changed since that removal began, the node may have rejoined the
+   * group. In that case, this method starts another removal instead, so that a worker never remains
+   * in the group.
+   *
+   * <p>If a user has promoted the node again in the meantime, the demotion is still committed
+   * first, so that all nodes can observe it.
    */
   private void demote(Transaction tx, NodeId id) {
     Long version = leaving.remove(id);

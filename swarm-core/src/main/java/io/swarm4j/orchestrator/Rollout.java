@@ -293,7 +293,10 @@ final class Rollout {
     return !withoutPlace.isEmpty() && spec.task().placement().hasRules();
   }
 
-  /** Queues the skipped slots again, because a node may now have room for their new tasks. */
+  /**
+   * Retries the slots that were skipped because no node could take their new task. A node may have
+   * room by now.
+   */
   void recheck() {
     waiting.addAll(withoutPlace);
     withoutPlace.clear();

@@ -71,8 +71,8 @@ final class RolloutLog {
   }
 
   /**
-   * Checks whether a roll-out of the current spec has ever completed, even if the service has
-   * outdated tasks again.
+   * Checks whether the service's history contains a completed roll-out of its current spec. The
+   * result stays true even if some tasks have become outdated since.
    */
   static boolean wasCompleted(Service service) {
     return service.rollouts().stream()

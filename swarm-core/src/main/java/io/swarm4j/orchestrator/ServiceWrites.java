@@ -371,8 +371,10 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns a copy of the service with an earlier spec. If {@code abandons} is true, records the
-   * current spec as abandoned, so that applying it again does not restart its roll-out.
+   * Returns a copy of the service that is rolled back to an earlier spec.
+   *
+   * @param abandons whether to mark the current spec as abandoned. If a user later applies an
+   *     abandoned spec again, its roll-out does not restart
    */
   private static Service leave(
       Transaction tx, Service service, ServiceSpec earlier, boolean abandons) {

@@ -167,8 +167,8 @@ public final class Takeovers {
   }
 
   /**
-   * Checks whether a successor belongs to a paused stop-first update. Its predecessor keeps running
-   * until the update resumes.
+   * Checks whether the replacement task {@code next} must wait because its service's stop-first
+   * update is paused. The task that it replaces keeps running until the update resumes.
    */
   private static boolean isHeldUp(State state, Task next, Takeover takeover) {
     Service service = state.service(next.serviceId());

@@ -476,8 +476,9 @@ public final class Updater implements Reconciler {
     }
 
     /**
-     * Checks whether a slot of a global service gets no new task, because its node no longer
-     * satisfies the constraints or lacks the image.
+     * Checks whether a global service should get no new task on the node that {@code slot} stands
+     * for. This is the case if the node no longer satisfies the placement constraints or lacks the
+     * image.
      */
     private static boolean isLeft(Transaction tx, Service service, SlotKey slot) {
       Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;

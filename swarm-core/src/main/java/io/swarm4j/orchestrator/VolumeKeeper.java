@@ -42,8 +42,9 @@ final class VolumeKeeper implements Reconciler {
   private final RestartSupervisor restarts;
 
   /**
-   * The services that mount a node-local volume in any retained spec. Changes to the tasks of other
-   * services are skipped after one lookup in this set.
+   * The services that mount a node-local volume in their current spec or in an earlier spec that is
+   * still stored. One lookup in this set is enough to ignore the task changes of all other
+   * services.
    */
   private final Set<ServiceId> services = new HashSet<>();
 
@@ -143,8 +144,9 @@ final class VolumeKeeper implements Reconciler {
   }
 
   /**
-   * Binds an unscheduled task to the node that its volume data requires. A task that is bound to
-   * the wrong node is replaced, because a task never changes its node.
+   * Pins a task that is not scheduled yet to the node that has its volume data. If the task is
+   * already pinned to another node, it is replaced by a new task, because a task never changes its
+   * node.
    */
   private void rebind(Transaction tx, TaskId id) {
     Task task = tx.task(id);

@@ -22,10 +22,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of declared workers (the singletons, shards and scheduled jobs that an
- * application declares in code) against the tasks that actually run in a simulated cluster. Each
- * slot must have one active task at a time, with increasing fencing tokens. No slot may stay empty
- * for long, and each scheduled run must happen exactly once.
+ * Checks the guarantees of declared workers against the tasks that actually run in a simulated
+ * cluster. Declared workers are the singletons, shards and scheduled jobs that an application
+ * declares in code.
+ *
+ * <p>Each singleton and shard must have one active task at a time, and must not stay without a task
+ * for long. Its successive tasks must have increasing fencing tokens. Each scheduled run of a job
+ * must happen exactly once.
  */
 final class DeclaredWorkerInvariants {
   private static final String ONE_HOLDER = "a resource never sees two holders at work";

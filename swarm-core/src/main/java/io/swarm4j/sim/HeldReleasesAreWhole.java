@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldReleasesAreWhole implements Invariant {
   /**
-   * The label that marks a job which runs only as a prerequisite of a service's update. Users never
-   * run such a job by hand, so every run must belong to an update.
+   * The label for a job that is started only by service updates which require it. The simulated
+   * users never start such a job directly, so this invariant can require that every run belongs to
+   * an update.
    */
   static final String RELEASES_ONLY = "run-by-releases-only";
 

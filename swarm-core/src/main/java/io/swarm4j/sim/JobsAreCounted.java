@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a run of a job completes each of its slots exactly once. A completed slot must not
- * run again, and the limits on concurrent tasks and runs must hold. A run may count as completed
- * only when all its slots are, and a finished run must have no active tasks.
+ * Checks that each run of a job does its work exactly once. A slot is one unit of that work, and
+ * must not get another task after it has completed. The limits on concurrent tasks and concurrent
+ * runs must hold. A run may count as completed only when all its slots have completed, and a
+ * finished run must have no active tasks.
  */
 final class JobsAreCounted implements Invariant {
 

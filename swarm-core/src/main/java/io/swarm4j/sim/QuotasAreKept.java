@@ -21,14 +21,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no commit lets a scope exceed its quota. The scope's slots may use at most the quota.
- * All its tasks together, including the extra tasks of updates, may use at most twice the quota.
+ * Checks that no commit lets a tenant's scope exceed its quota. The scope's regular tasks, counted
+ * once per replica, must fit into the quota. Updates may run extra tasks, but all tasks together
+ * may use at most twice the quota.
  *
- * <p>A scope can already be over its quota, because the quota was lowered or a node has returned.
- * It may then get only successors of terminating tasks, and one replacement at a time.
+ * <p>A scope can already be over its quota, because the quota was lowered or a lost node has
+ * returned with its tasks. Such a scope may get new tasks only to replace existing ones. It may get
+ * replacements for tasks that are terminating, and otherwise one replacement at a time.
  *
- * <p>If a commit also changes the quota, a node or a release, it is accepted if either the old or
- * the new situation allows it.
+ * <p>A commit that places tasks may also change the quota, a node or a service's update. Such a
+ * commit is accepted if the tasks fit under either the old or the new conditions.
  */
 final class QuotasAreKept implements Invariant {
   static final String NAME = "a scope's tasks stay within its quota and the allowance for updates";

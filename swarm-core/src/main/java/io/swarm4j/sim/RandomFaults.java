@@ -47,8 +47,8 @@ public final class RandomFaults {
   }
 
   /**
-   * Returns a clock skew that grows with the cube of {@code size}. Sizes from -10 to 9 give up to
-   * about an hour in either direction.
+   * Converts a number from -10 to 9 into a clock skew of up to about an hour in either direction.
+   * The skew grows with the cube of the number.
    */
   private static Duration clockStep(long size) {
     return Duration.ofSeconds(4 * size * size * size);

@@ -308,8 +308,9 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Deposes a leader that has not written an entry within the disk timeout, provided that a
-   * majority of the other voters can write.
+   * Deposes the leader if its stalled disk has kept this proposal from committing within the disk
+   * timeout. The leader stays in office unless a reachable majority of the voters have responsive
+   * disks.
    */
   private void giveWayIfOvertaken(Proposal proposal) {
     SimulatedLog log = proposal.proposer;

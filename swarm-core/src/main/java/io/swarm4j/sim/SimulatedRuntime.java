@@ -103,8 +103,9 @@ public final class SimulatedRuntime implements Runtime {
   }
 
   /**
-   * Returns the tasks that have started, including those that have exited since. All other tasks
-   * are removed, so that a start which the previous agent requested does not take effect.
+   * Returns the containers that a restarted agent takes over. These are the containers that have
+   * started, including those that have exited since. Containers that have not started are removed,
+   * so that a start which the previous agent requested cannot take effect later.
    */
   @Override
   public CompletionStage<List<Container>> recover() {

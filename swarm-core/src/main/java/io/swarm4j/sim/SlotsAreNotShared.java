@@ -101,8 +101,9 @@ final class SlotsAreNotShared implements Invariant {
   }
 
   /**
-   * Checks that a new task which joins a live task in its slot is marked as that task's successor,
-   * and that it starts first only if the update policy says so.
+   * Checks a task that was created in a slot which may already have a live task. In that case the
+   * new task must be marked as the replacement of the old task. It may start before the old task
+   * stops only if the update order is start-first.
    */
   private static void checkBeside(Commit commit, Task fresh, Consumer<String> breach) {
     Service service = commit.after().service(fresh.serviceId());
@@ -140,12 +141,13 @@ final class SlotsAreNotShared implements Invariant {
   }
 
   /**
-   * Returns whether a task counts as occupying its slot. These tasks do not count:
+   * Returns whether a task counts as occupying its slot, which is the position of one replica in a
+   * service. These tasks do not count:
    *
    * <ul>
-   *   <li>a replacement that is still waiting to take over,
-   *   <li>a task on a lost node, which may have a temporary replacement,
-   *   <li>a terminated task of a job, which leaves the slot free for another run.
+   *   <li>a new task that is still waiting to take over from the task that it replaces,
+   *   <li>a task on a lost node, because another task may temporarily run in its place,
+   *   <li>a terminated task of a job, because the job's next run may use the slot.
    * </ul>
    */
   private static boolean lives(List<Task> slot, Task task) {

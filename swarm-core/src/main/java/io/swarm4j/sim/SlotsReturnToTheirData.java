@@ -23,10 +23,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a task that must run where its volume is gets placed on the node where earlier tasks
- * of its slot left the data, however long ago that was. The invariant keeps its own record of where
- * tasks ran. It uses the stored volumes only to learn when a user has made the swarm forget a
- * volume's location.
+ * Checks that tasks return to their volume data. If a task must run where its volume is, it has to
+ * be placed on the node where earlier tasks of its slot left the data, however long ago that was.
+ *
+ * <p>This invariant keeps its own record of where tasks ran. It reads the swarm's volume objects
+ * only to learn when a user has made the swarm forget a volume's location.
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**

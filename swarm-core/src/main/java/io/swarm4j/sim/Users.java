@@ -120,7 +120,7 @@ public final class Users {
             || reference.target().equals(secret.spec().name() + "@" + secret.version()));
   }
 
-  /** Starts a run of a job, unless the job's active runs do not allow another one. */
+  /** Starts a run of a job. Does nothing if the job has reached its limit of concurrent runs. */
   public static void run(SimulatedCluster cluster, String name) {
     request(
         cluster,

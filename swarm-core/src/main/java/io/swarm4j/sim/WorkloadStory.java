@@ -114,8 +114,8 @@ final class WorkloadStory extends Story {
   }
 
   private JobPolicy policy(ServiceMode mode) {
-    // Excludes the policy that allows overlapping runs for a global job, because its runs cannot
-    // overlap.
+    // Limits the random choice of a concurrency policy. A global job never gets the third policy,
+    // ALLOW, because its runs cannot overlap.
     int overlaps = mode.isGlobal() ? 2 : 3;
     JobPolicyBuilder policy = JobPolicyBuilder.builder().keepRuns(1 + chance.nextInt(3));
     switch (chance.nextInt(3)) {
@@ -127,7 +127,7 @@ final class WorkloadStory extends Story {
                   MissedRuns.values()[chance.nextInt(3)],
                   Concurrency.values()[chance.nextInt(overlaps)]));
       case 1 -> policy.onRequest(true);
-      default -> {} // The job runs as soon as it is created.
+      default -> {} // Keeps the default policy, under which the job runs as soon as it is created.
     }
     if (chance.withProbability(0.3)) {
       policy.deadline(Duration.ofSeconds(10 + chance.nextInt(50)));

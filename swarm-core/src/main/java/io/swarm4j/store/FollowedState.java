@@ -11,12 +11,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy of the swarm's state that a node's data plane reads, regardless of the node's role. On a
- * manager, it follows the commits of the local store. On a worker, it holds the subset of the state
- * that a remote manager sends.
+ * The copy of the swarm's state that a node's data plane reads. This class is thread-safe.
  *
- * <p>While a local store is followed, the revisions are those of the store. On a worker, the
- * revisions are never higher than those of the sending manager. This class is thread-safe.
+ * <p>On a manager, the copy is updated with each commit of the local store, and has the same
+ * revisions as that store. On a worker, the copy holds the subset of the state that a remote
+ * manager sends. Its revisions are then never higher than those of that manager.
  */
 @Internal
 public final class FollowedState implements AutoCloseable {

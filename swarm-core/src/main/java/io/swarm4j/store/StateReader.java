@@ -79,8 +79,8 @@ abstract class StateReader implements State {
   abstract TaskIndex taskIndex();
 
   /**
-   * Returns whether results must be filtered because this state contains objects that the scope may
-   * not see.
+   * Returns whether reads must filter their results. This is the case if this reader is confined to
+   * one scope, and the state contains objects that this scope may not see.
    */
   final boolean hides() {
     return rule().isTenant() || (!rule().isNone() && !objectTables().scopes().isEmpty());

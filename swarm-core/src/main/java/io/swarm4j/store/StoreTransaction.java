@@ -365,7 +365,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
     }
   }
 
-  /** Adds the author attributions that came with a request forwarded by another manager. */
+  /** Records which users or clients requested the writes that another manager has forwarded. */
   public void by(List<Authored> others) {
     authors.addAll(others);
   }
@@ -398,8 +398,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   /**
-   * Reconstructs an earlier state from a later state and the earlier values of the objects that
-   * differ. An empty value means that the object did not exist.
+   * Reconstructs an earlier state by reverting some objects of a later state.
+   *
+   * @param differing the earlier value of each object that has changed since; an empty value means
+   *     that the object did not exist yet
    */
   static View past(Tables later, long revision, Map<Id, Optional<StoreObject>> differing) {
     StoreTransaction tx =

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * Implements insertion and removal for the hash trie, and holds the root and size of the trie being
  * edited. {@link HashTrie} describes the shape that these operations preserve.
  *
- * <p>While the edit has an owner token, the nodes that it creates carry the token and are modified
- * in place. All other nodes are copied before their first modification. Without a token, every
- * change copies its whole path, which is slower for bulk changes but leaves every version
- * immutable.
+ * <p>For bulk changes, an edit can acquire an owner token. This is a unique object with which the
+ * edit marks the nodes that it creates. Marked nodes are modified in place, and all other nodes are
+ * copied before their first modification. Without a token, every change copies all nodes from the
+ * root to the changed entry. That is slower for bulk changes, but leaves every version immutable.
  *
  * <p>This class is not thread-safe.
  */

@@ -86,8 +86,8 @@ record LogFiles(
     Path empty = null;
     for (Path file : known(entries, IN_ENTRIES)) {
       if (FileTrees.name(file).startsWith("log_inprogress") && Files.size(file) == 0) {
-        // Skips the empty open segment that a crash can leave behind, because Ratis would delete it
-        // on reading.
+        // Leaves an empty in-progress segment file out of the list of segments. A crash can leave
+        // such a file behind, and Ratis would delete the file if it were asked to read it.
         empty = file;
       } else if (FileTrees.name(file).startsWith("log_")) {
         segments.add(LogSegmentPath.matchLogSegment(file));

@@ -34,9 +34,10 @@ import org.slf4j.LoggerFactory;
  * snapshots make restarts faster but cost disk writes, so the interval grows with the size of the
  * state.
  *
- * <p>The store's loop may lag behind the entries that Ratis has applied. A snapshot is therefore
- * labelled with the last entry whose revision its state has reached. If the snapshot already
- * includes changes after that label, they are rejected by their revision on replay.
+ * <p>The store applies entries on its own thread, so its state may lag behind the position that
+ * Ratis has reached. A snapshot therefore records the position of the last log entry that its state
+ * is known to contain. The state may also contain some later changes. When those are replayed after
+ * a restart, the store recognizes them by their revision and rejects them.
  *
  * <p>This class owns the snapshot directory and the recent mapping from log positions to revisions.
  * Its monitor guards the scheduling state.

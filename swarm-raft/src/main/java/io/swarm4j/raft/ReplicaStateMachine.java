@@ -363,8 +363,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
-    // Ignores a Raft configuration without a term. It is not a log entry, but arrived with a
-    // snapshot that is not installed yet.
+    // Ignores a Raft configuration whose term is 0. Such a configuration does not come from a log
+    // entry. It comes from a snapshot that is not installed yet.
     if (!halted && term > 0 && index > getLastAppliedTermIndex().getIndex()) {
       member.committed();
       updateLastAppliedTermIndex(term, index);

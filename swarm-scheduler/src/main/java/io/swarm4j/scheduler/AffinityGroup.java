@@ -25,8 +25,11 @@ final class AffinityGroup {
   }
 
   /**
-   * Adds a service that must run near the other services of this group. The group {@code newest}
-   * has the service's newest spec, which determines how much room one of its tasks needs.
+   * Adds a service that must run near the other services of this affinity group.
+   *
+   * @param presence the service's task counts by location
+   * @param newest the service's tasks with its newest spec; that spec determines how much room one
+   *     task needs
    */
   void add(Presence presence, TaskGroup newest) {
     partners.add(presence);

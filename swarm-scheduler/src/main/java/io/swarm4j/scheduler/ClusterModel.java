@@ -459,7 +459,8 @@ final class ClusterModel {
     usage.groups.add(group);
     rules.add(group);
     for (TaskGroup other : others) {
-      // Drops an older task group that has no tasks, and was kept only to remember its failures.
+      // Drops the task group of an older spec version if it has no tasks left. Such a group was
+      // kept only to remember on which nodes its tasks had failed.
       if (other.users == 0) {
         other.failures = null;
         dropIfUnused(other);

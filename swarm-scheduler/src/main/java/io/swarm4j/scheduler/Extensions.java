@@ -66,10 +66,7 @@ final class Extensions {
     return new Choice(numbers, broken);
   }
 
-  /**
-   * Checks whether {@link Filter#accepts} returns true for every custom filter that applies to the
-   * group.
-   */
+  /** Checks whether the node passes every custom {@link Filter} that applies to the given tasks. */
   boolean accept(TaskGroup group, Node node) {
     for (int number : group.filters.numbers()) {
       if (accepts(number, group, node) != Answer.YES) {

@@ -103,7 +103,10 @@ final class NodeTable {
     return slot == null ? -1 : slot;
   }
 
-  /** Returns the node in a slot, or null if the slot is free or its node was removed. */
+  /**
+   * Returns the node at the given index of this table, or null if the index is unused or its node
+   * was removed.
+   */
   @Nullable Node nodeIn(int slot) {
     return nodes[slot];
   }

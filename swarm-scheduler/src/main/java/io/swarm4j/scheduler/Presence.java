@@ -55,8 +55,11 @@ final class Presence {
   }
 
   /**
-   * Adjusts the count for a node's attribute value by 1 for an added task, or by -1 for a removed
-   * task.
+   * Updates the number of the service's tasks on nodes that share an attribute value, such as a
+   * zone, with the given node.
+   *
+   * @param slot the node's index in the {@link NodeTable}
+   * @param by 1 if a task was added to the node, or -1 if a task was removed
    */
   void count(int slot, int by) {
     if (seen == nodes.natureChanges.end() && nodes.nodeIn(slot) != null) {

@@ -100,10 +100,11 @@ final class RuleBook {
   }
 
   /**
-   * Invalidates the cached placement rules of the task groups that refer to the service of {@code
-   * group}, after that group was added or removed.
+   * Invalidates cached placement rules after {@code group} was added or removed. This affects the
+   * task groups whose rules mention the service to which {@code group} belongs.
    *
-   * @param before the service that had the same name before the change, or null
+   * @param before the service that had this service's name before {@code group} was added or
+   *     removed, or null
    */
   private void invalidateTowards(TaskGroup group, @Nullable ServiceUsage before) {
     String name = nameOf(group);

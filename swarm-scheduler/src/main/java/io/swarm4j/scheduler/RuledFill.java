@@ -9,10 +9,10 @@ import java.util.Map;
 /**
  * Selects nodes for tasks that have affinity, topology or preference rules.
  *
- * <p>For speed, nodes are grouped into <em>cells</em>. The nodes of a cell have equal values for
- * every attribute that the rules and spread preferences refer to, such as the zone. A placed task
- * affects all nodes of a cell equally, apart from its own node. Each placement therefore evaluates
- * the rules once per cell, and ranks only the chosen node again.
+ * <p>For speed, nodes are grouped into <em>cells</em>. The nodes of a cell agree in every attribute
+ * that the rules and spread preferences use, such as the zone. The rules therefore give the same
+ * result for all nodes of a cell. After placing a task, the selector evaluates the rules once per
+ * cell instead of once per node. Only the node that received the task has to be ranked again.
  */
 final class RuledFill implements NodeSelector {
   private final ClusterModel model;

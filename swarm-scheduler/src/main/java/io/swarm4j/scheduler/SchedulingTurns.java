@@ -129,8 +129,9 @@ final class SchedulingTurns {
   }
 
   /**
-   * Returns a message prefix that explains that a task is bound to a node by its volume data, or an
-   * empty string if the task has no such data.
+   * Returns the beginning of the error message for a task that cannot be placed, which says that
+   * the task's volume data is on the given node. Returns an empty string if the task keeps no data
+   * on a node.
    */
   private static String refusal(TaskGroup group, Task task, NodeId node, Transaction tx) {
     Node home = tx.node(node);

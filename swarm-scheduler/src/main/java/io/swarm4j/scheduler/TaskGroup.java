@@ -50,7 +50,7 @@ final class TaskGroup {
    */
   final boolean keepsData;
 
-  /** The custom filters that apply to this group, as indexes into {@link Extensions#filters}. */
+  /** The custom filters that apply to these tasks, as indexes into {@link Extensions#filters}. */
   final Extensions.Choice filters;
 
   final Needs needs;

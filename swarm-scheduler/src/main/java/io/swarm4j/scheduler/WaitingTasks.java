@@ -82,8 +82,9 @@ final class WaitingTasks {
   }
 
   /**
-   * Records that a task has stopped waiting without being placed from this queue. Its entry is
-   * removed later, when enough stale entries have accumulated.
+   * Records that a queued task no longer needs a node, although this queue did not place it. The
+   * task's id stays in the queue for now. Such ids are removed together once enough of them have
+   * accumulated.
    */
   void left(Predicate<TaskId> isWaiting) {
     alive--;
@@ -216,8 +217,8 @@ final class WaitingTasks {
   }
 
   /**
-   * Runs the filters again on the candidate nodes, after placement has filled them with as many
-   * tasks as fit. Caches the results, and clears the list of candidates.
+   * Ends a round of placement, in which the candidate nodes were given as many tasks as fit. Runs
+   * the filters on those nodes again, caches the results, and clears the list of candidates.
    */
   void close(Checks checks) {
     int tried = openCount;

@@ -38,8 +38,9 @@ final class Adoption {
   }
 
   /**
-   * Lists the node's containers on the engine, and adopts or starts removing each container that
-   * has not been handled yet. This method blocks.
+   * Takes over or removes the containers that this node left on the engine before it restarted.
+   * Containers that this process already manages or is removing are skipped. This method blocks,
+   * but does not wait for the removals to finish.
    */
   Adoption carryOut() {
     Set<TaskId> kept = new HashSet<>(runtime.tasks());

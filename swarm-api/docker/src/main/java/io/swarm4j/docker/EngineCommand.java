@@ -183,12 +183,13 @@ final class EngineCommand implements Interaction {
   }
 
   /**
-   * Kills the process of a command whose connection was closed or has failed. The Engine API cannot
-   * do that, so this works only if the engine's processes run on this machine.
+   * Kills the process of an exec command after the connection to that command was closed or has
+   * failed. The Engine API has no call for this, so the process is killed by its process id. That
+   * works only if the engine runs on this machine.
    *
-   * <p>A local socket may lead to an engine on another machine, whose process ids mean something
-   * else here. The process is therefore killed only if its cgroup shows that it belongs to the
-   * container.
+   * <p>Even a local socket may be forwarded to an engine on another machine. The process id could
+   * then belong to an unrelated local process. The process is therefore killed only if its cgroup
+   * shows that it belongs to the container.
    */
   private void endAbandoned(String running) {
     if (!engine.address().isLocal()) {

@@ -152,8 +152,9 @@ final class EngineContainers {
       PodmanMounts.provideVolumes(mounts, engine);
       PodmanMounts.keepVolumesEmpty(Objects.requireNonNull(command.getHostConfig()));
     }
-    // Newer engines accept all networks in the create request. They ignore the MAC address of a
-    // network that is connected later.
+    // Puts all networks into the create request if the engine supports that (API 1.44 and later),
+    // and otherwise only the first. Newer engines ignore the requested MAC address for a network
+    // that is connected after the creation.
     int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;
     Map<String, ContainerNetwork> places = new LinkedHashMap<>();
     networks.endpoints().stream()

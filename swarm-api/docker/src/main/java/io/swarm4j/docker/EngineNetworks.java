@@ -192,12 +192,12 @@ final class EngineNetworks {
   }
 
   /**
-   * Returns whether a usable network of this name exists, and removes the network if it is
-   * outdated.
+   * Returns whether the engine has a usable network of this name. An outdated network is removed,
+   * so that the caller can create it again.
    *
-   * <p>A previous run of the node may have left a network with other gateway addresses, or with the
-   * options for an older engine. If only the options differ and the network cannot be removed, it
-   * is kept and a warning is logged.
+   * <p>A network is outdated if it was left from before the node's restart and has other gateway
+   * addresses, or has the options for an older engine. If only the options differ and the network
+   * cannot be removed, it counts as usable and a warning is logged.
    */
   private boolean isThere(String name, Overlay overlay, Map<String, String> options) {
     try {

@@ -54,8 +54,9 @@ final class HostSubnets {
   }
 
   /**
-   * Replaces the tracked routes with the host's current routes. If there are too many, private and
-   * wide routes are preferred.
+   * Replaces the tracked routes with the host's current routes. At most {@link #MAX_COUNT} routes
+   * are kept. Routes to private address ranges are kept first, and then routes with shorter
+   * prefixes.
    */
   void routes(List<Subnet> found) {
     List<Subnet> kept =

@@ -238,8 +238,12 @@ final class KernelPlaneSession {
   }
 
   /**
-   * Returns the problems of the kernel's configuration, the data path, the DNS server and the
-   * published ports. With {@code repair}, the result includes the differences that were repaired.
+   * Checks this node's networking, and returns each difference between its desired and its actual
+   * state. The check covers the kernel's configuration, the connectivity to other nodes, the DNS
+   * server and the published ports.
+   *
+   * @param repair whether to fix the kernel's configuration; the result still lists the differences
+   *     that were fixed
    */
   CompletionStage<List<Difference>> diagnose(boolean repair) {
     return node.thenCompose(made -> diagnose(made, repair))

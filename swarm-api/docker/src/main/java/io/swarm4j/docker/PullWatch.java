@@ -24,10 +24,11 @@ final class PullWatch {
   private volatile Instant lastBytes = Instant.MIN;
 
   /**
-   * Creates the watch for all pulls of one engine.
+   * Creates a watch that detects stalled image pulls on one engine.
    *
-   * @param answerLimit the engine's response timeout. A registry may be silent for half of this
-   *     time before it lists the layers, and for twice this time afterwards
+   * @param answerLimit the engine's response timeout. A pull may make no progress for half of this
+   *     time until the registry has listed the image's layers. Once the layers are listed, it may
+   *     make no progress for twice this time
    */
   PullWatch(Time time, Duration answerLimit) {
     this.time = time;

@@ -52,8 +52,9 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
         String problem = "an external " + kind + " takes no settings but its name; remove this key";
         if (kind.equals("volume")) {
           other.fault(
-              // An extra key of an external volume is always an error, because nodes would create
-              // the volume without the intended settings.
+              // Always rejects a setting of an external volume other than its name. If the setting
+              // were just dropped, as for other external objects, nodes would create the volume
+              // without it.
               Code.CONTRADICTION, "", problem);
         } else {
           other.drop(Code.CONTRADICTION, "", problem);

@@ -63,8 +63,8 @@ final class StartOrder {
   }
 
   /**
-   * Makes each service whose completion another service awaits restart only on failure, unless it
-   * is a job or has its own restart policy.
+   * Sets the restart condition to {@code on-failure} for each service that another service waits
+   * for to complete. Jobs and services with their own restart policy are left unchanged.
    */
   private static void runOnce(Map<String, ServiceSpec> services) {
     Set<String> awaited =

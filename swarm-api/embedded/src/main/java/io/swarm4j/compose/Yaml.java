@@ -105,7 +105,10 @@ sealed interface Yaml {
      * merged with it.
      */
     REPLACED,
-    /** The entry has the tag {@code !reset} and removes the earlier entry. */
+    /**
+     * The entry has the tag {@code !reset}, so it removes the entry with the same key from the
+     * earlier compose files.
+     */
     REMOVED
   }
 }

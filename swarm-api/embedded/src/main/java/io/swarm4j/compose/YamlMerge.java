@@ -118,8 +118,9 @@ final class YamlMerge {
   }
 
   /**
-   * Returns the {@code environment} and {@code env_file} entries of {@code base}, without the parts
-   * that {@code over} replaces with {@code !override} or removes with {@code !reset}.
+   * Returns the {@code environment} and {@code env_file} entries that a service keeps when one
+   * definition is merged over another. The entries come from {@code base}. The parts that the
+   * overriding definition {@code over} tags with {@code !override} or {@code !reset} are left out.
    */
   private static Yaml.Mapping variables(Yaml.Mapping base, Yaml.Mapping over) {
     Map<String, Yaml.Entry> left = new LinkedHashMap<>();

@@ -303,7 +303,11 @@ public final class Host implements AutoCloseable {
     return UpdateCall.guard(taskAccess.results().of(result));
   }
 
-  /** Returns the component that applies users' update functions with compare-and-set. */
+  /**
+   * Returns the component that performs read-modify-write updates for the API. It calls a user's
+   * function on the current spec, and stores the result only if the spec has not changed in the
+   * meantime.
+   */
   public OptimisticUpdates updates() {
     return updates;
   }

@@ -89,9 +89,10 @@ public interface NodeAccess {
   }
 
   /**
-   * Closes the managers and nodes that the API backend {@code facade} owns, and calls {@link
-   * Host#release}.
+   * Shuts down an API backend. Closes the managers and nodes that the backend owns, and then calls
+   * {@link Host#release}.
    *
+   * @param facade the API backend to shut down
    * @param limit the maximum grace period of a task
    */
   default void close(Host facade, Duration limit) {

@@ -26,8 +26,9 @@ final class PlacementFacts {
   private PlacementFacts() {}
 
   /**
-   * Returns a JSON object that maps titles to descriptions of the task's placement. The object is
-   * empty if the task has no placement rules and is not waiting for a node.
+   * Describes the task's placement for the dashboard. The result is a JSON object that maps
+   * headings, such as {@code constraints}, to texts. The object is empty if the task has no
+   * placement rules and is not waiting for a node.
    */
   static ObjectNode of(Explanation why, Task task, View view) {
     Map<String, String> facts = new LinkedHashMap<>();

@@ -113,7 +113,8 @@ final class LocalPorts implements AutoCloseable {
   }
 
   /**
-   * Returns the test's properties with the ports filled in.
+   * Returns the test's properties, with each port placeholder replaced by the localhost port at
+   * which that service port is published.
    *
    * @param file the result of {@link #publish}, or empty if the test has no stack
    */

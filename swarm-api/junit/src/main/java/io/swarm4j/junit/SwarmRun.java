@@ -51,8 +51,8 @@ abstract class SwarmRun<T extends AutoCloseable>
   abstract Map<Class<?>, Supplier<Object>> parameters(T running);
 
   /**
-   * Returns the types of test parameters that this run tells JUnit it can resolve. If a test
-   * requests such a type and {@link #parameters} has no value for it, the test fails with a
+   * Returns the parameter types that this extension claims to resolve for JUnit. If {@link
+   * #parameters} has no value for such a type, a test that requests the type fails with a
    * configuration error.
    */
   abstract List<Class<?>> types();

@@ -199,7 +199,10 @@ public final class SwarmNode implements AutoCloseable {
     return member;
   }
 
-  /** Ends the membership without notifying a manager, and clears the data directory. */
+  /**
+   * Makes this node leave its swarm without notifying a manager, and clears the node's data
+   * directory.
+   */
   synchronized void discard() {
     if (!closed) {
       Closeables.quietly(member);

@@ -166,8 +166,9 @@ final class KnownPorts {
   }
 
   /**
-   * Records the loopback addresses and port-like numbers in the text as possible destinations of
-   * the task. Any such number may be a published port, regardless of its context.
+   * Records the addresses to which the task may connect, as found in one of its arguments or
+   * variables. Every loopback address in the text is recorded. So is every number that could be a
+   * port, because it may be a published port regardless of the text around it.
    */
   private void noteLiterals(String origin, String text) {
     Matcher found = LITERAL.matcher(text);

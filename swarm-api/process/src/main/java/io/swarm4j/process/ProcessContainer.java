@@ -349,9 +349,10 @@ final class ProcessContainer extends SteppedContainer {
   }
 
   /**
-   * Returns whether the task's listening ports must be discovered by polling. A Compose file need
-   * not declare ports, and a native process does not report them. Polling works only if the task
-   * has its own address.
+   * Returns whether the runtime must poll to find out on which ports the task listens. That is
+   * needed for a Docker Compose service that runs as a native process, because the Compose file
+   * need not declare the ports and the process does not report them. Polling is possible only if
+   * the task has its own IP address.
    */
   private boolean findsPorts() {
     return ComposeProject.includes(context.service())

@@ -60,9 +60,11 @@ final class Settings implements IParameterPreprocessor {
   private @Nullable CommandLine trial;
 
   /**
-   * Creates the preprocessor for a command.
+   * Creates a picocli preprocessor that adds the settings from the configuration file and the
+   * environment to a command's arguments.
    *
-   * @param command creates a spare instance of the command, on which each setting is validated
+   * @param command creates a throwaway instance of the command, which is used to parse and validate
+   *     each setting on its own
    * @param typedOnly the options that are accepted only on the command line, because their action
    *     must not be repeated at every start
    */

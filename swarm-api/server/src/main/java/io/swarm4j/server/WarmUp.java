@@ -67,8 +67,9 @@ final class WarmUp {
   }
 
   /**
-   * Runs a worker in the second JVM, to create the class archive for workers. A failure is only
-   * printed, because workers can also use the archive of managers.
+   * Runs a worker node in a separate JVM, to record a class data sharing archive for workers. A
+   * failure is printed but not thrown, because workers can also start with the archive for
+   * managers.
    */
   private void runWorkerApart(String settings) {
     List<String> command = new ArrayList<>(workerJvm);

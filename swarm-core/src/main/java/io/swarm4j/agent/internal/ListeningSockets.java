@@ -71,8 +71,8 @@ public final class ListeningSockets {
           }
         }
       } catch (IOException absent) {
-        // Skips this socket table of the kernel. It does not exist on other operating systems, or
-        // without IPv6.
+        // Skips a socket table in /proc/net that cannot be read. The files exist only on Linux, and
+        // the IPv6 file exists only if IPv6 is enabled.
       }
     }
     return filled ? Optional.of(false) : Optional.empty();

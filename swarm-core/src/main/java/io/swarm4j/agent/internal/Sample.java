@@ -36,8 +36,8 @@ public record Sample(
   }
 
   /**
-   * Returns a sample with only the cumulative values, which can be reported twice without being
-   * counted twice.
+   * Returns a copy with only the cumulative CPU time and connection total. Unlike an increment, a
+   * total can safely be reported more than once.
    */
   public Sample repeatable() {
     return ofTotals(task, cpuNanos, connections);

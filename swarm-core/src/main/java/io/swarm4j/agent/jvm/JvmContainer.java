@@ -240,8 +240,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   }
 
   /**
-   * Returns the arguments for the task's code. If the spec has a command, the words after the
-   * command's name come before the spec's arguments.
+   * Returns the arguments for the task's code. These are the words of the spec's command except for
+   * the first, followed by the spec's arguments.
    */
   private List<String> args() {
     List<String> all = new ArrayList<>(spec().command());
@@ -358,7 +358,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     return List.copyOf(ports);
   }
 
-  /** Returns the task's threads that have finished their work but may not have terminated yet. */
+  /**
+   * Returns the threads spawned by the task whose {@code Runnable} has finished, but which may
+   * still be alive.
+   */
   List<Thread> dyingThreads() {
     LiveTask task = live;
     return task == null ? List.of() : task.threads().dying();

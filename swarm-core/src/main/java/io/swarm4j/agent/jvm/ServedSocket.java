@@ -10,9 +10,9 @@ import java.net.Socket;
 import java.net.SocketException;
 
 /**
- * An accepted connection of a task that can be silenced to simulate a power failure. After that,
- * the task can no longer use the connection, but the peer still sees it as open. This class is
- * thread-safe.
+ * A connection that a task has accepted, with support for simulating a power failure. After {@link
+ * #silence} is called, the task can no longer use the connection, but the peer still sees it as
+ * open. This class is thread-safe.
  */
 final class ServedSocket extends Socket {
   private volatile boolean silent;

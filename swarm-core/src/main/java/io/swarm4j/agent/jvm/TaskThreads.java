@@ -195,9 +195,11 @@ final class TaskThreads {
 
   /**
    * The thread group of one task. The group is never destroyed, because a thread factory that
-   * outlives the task may still use it. Java 17 never garbage-collects such a group. To avoid a
-   * leak, the group refers to its task only if the task has been abandoned with threads still
-   * running.
+   * outlives the task may still use it.
+   *
+   * <p>Java 17 never garbage-collects a thread group that was not destroyed, so anything that the
+   * group references would leak. The group therefore references its task only if the runtime was
+   * closed while threads of the task were still running.
    */
   private static final class Group extends ThreadGroup {
     private volatile @Nullable Remnant remnant;

@@ -101,7 +101,7 @@ public sealed interface ToManager {
       this(node, why, ended, List.of());
     }
 
-    /** Creates the message for a node that has no stopped tasks to report. */
+    /** Creates a report that the node cannot run tasks, without any statuses of stopped tasks. */
     public Unfit(NodeId node, String why) {
       this(node, why, List.of());
     }

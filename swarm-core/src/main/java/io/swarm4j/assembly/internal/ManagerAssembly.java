@@ -148,8 +148,9 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Commits a follower's write, or rejects it as stale. The returned stage fails if this manager is
-   * not the leader.
+   * Commits a write that a follower has forwarded to this manager. The write is rejected if the
+   * follower computed it from data that is now out of date. The returned stage fails if this
+   * manager is not the leader.
    */
   public CompletionStage<Outcome> accept(Write write) {
     return manager.control().submit(request(write));

@@ -124,8 +124,9 @@ public final class ReadBarrier implements AutoCloseable {
   }
 
   /**
-   * Retries a failed attempt to catch up with the leader immediately, because a leader has been
-   * elected. Does nothing if no retry is scheduled. Must be called on the manager's loop.
+   * Runs the scheduled retry of a failed attempt to catch up with the leader now, without waiting
+   * for its timer. Call this on the manager's loop when a leader has been elected. Does nothing if
+   * no retry is scheduled.
    */
   public void retry() {
     Runnable waiting = pausing;

@@ -77,7 +77,10 @@ public record RequestContext(
     }
   }
 
-  /** Arranges for {@code step} to fail if the caller stops waiting for the API call. */
+  /**
+   * Makes the given future fail as soon as the caller of the API method stops waiting, because of
+   * an interrupt, a timeout or a cancellation.
+   */
   void failWhenAbandoned(CompletableFuture<?> step) {
     var unused = abandoned.thenRun(() -> step.completeExceptionally(abandonment()));
   }

@@ -36,8 +36,8 @@ public final class RetryGuard {
   }
 
   /**
-   * Returns whether any attempt of the guarded request has written, and may therefore have
-   * committed.
+   * Returns whether any attempt of the request has written to a transaction. If so, the request may
+   * have been committed even if no response arrived.
    */
   public synchronized boolean hasWritten() {
     return firstWrite != null;

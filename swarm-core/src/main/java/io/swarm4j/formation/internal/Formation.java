@@ -197,9 +197,11 @@ public final class Formation {
   }
 
   /**
-   * Handles a status request from another member of the forming cluster. If the request comes from
-   * a process that this member has not seen yet, all member addresses are polled again soon. May be
-   * called from any thread.
+   * Notes that another member of the forming cluster has asked for this member's status. If the
+   * requesting process is new to this member, this member soon polls all member addresses again to
+   * learn that process's status. May be called from any thread.
+   *
+   * @param instance the id of the requesting process
    */
   public void greetedBy(long instance) {
     loop.execute(

@@ -28,8 +28,8 @@ public record Standing(
      */
     ENTERING,
     /**
-     * The member is a voter in a swarm, but has not seen all members join yet. The application
-     * cannot use the swarm yet.
+     * The member is a voter in a swarm, but as far as it knows, some configured members have not
+     * joined yet. The application cannot use the swarm yet.
      */
     FORMING,
     /** The member is a voting Raft member of the swarm, and has seen all other members join. */

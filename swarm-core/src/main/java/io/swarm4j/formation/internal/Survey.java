@@ -139,8 +139,8 @@ record Survey(
   }
 
   /**
-   * Returns a warning if a majority of the members at the configured addresses runs a different
-   * swarm than the local member.
+   * Returns a warning if the cluster has split into two swarms. That is the case if a majority of
+   * the configured members report a swarm id other than this member's.
    */
   Optional<String> secondSwarm() {
     Map<String, List<String>> others = new TreeMap<>();

@@ -40,8 +40,9 @@ public final class ReleaseLabels {
   }
 
   /**
-   * Returns whether the service belongs to a stack. The docker CLI deploys a stack one service at a
-   * time.
+   * Returns whether the service belongs to a stack, according to its labels. Callers need this
+   * because the docker CLI deploys a stack one service at a time, so the rest of the stack may not
+   * have arrived yet.
    */
   public static boolean isOfStack(ServiceSpec spec) {
     return spec.labels().containsKey(STACK);

@@ -54,8 +54,8 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
   }
 
   /**
-   * The operation that a call of the linearizability test performs on a register, which is the
-   * swarm object under test.
+   * The kinds of calls that the linearizability test makes on a register. A register is a swarm
+   * object that stores a small number.
    */
   public enum Type {
     READ,

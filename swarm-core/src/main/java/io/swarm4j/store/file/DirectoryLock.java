@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * An exclusive lock on a directory, which is effective both between processes and within this
  * process.
  *
- * <p>Other processes are excluded by an operating system lock on the file {@code lock}, which is
- * released when the process exits. That lock does not protect against this process, and on many
- * systems a failed second attempt would even release it by closing the file. Each process therefore
- * first creates a marker file whose name contains its process id and start time.
+ * <p>Other processes are excluded by an operating system lock on the file {@code lock}. That lock
+ * is released when the process exits.
+ *
+ * <p>The operating system lock cannot exclude a second user in the same process. On many systems, a
+ * failed second attempt would even release the lock when it closes the file. Each attempt therefore
+ * first creates a marker file that is named after the process id and start time. If the marker
+ * already exists, the attempt fails without opening the lock file.
  */
 public final class DirectoryLock implements Closeable {
   static final String LOCK = "lock";

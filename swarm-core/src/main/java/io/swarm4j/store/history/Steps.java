@@ -172,8 +172,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     }
 
     /**
-     * Counts one more task of this group for the commit with the index {@code ofStep}, and returns
-     * the buffer to which that task's undo data must be appended.
+     * Adds a task to this group of tasks that changed in the same way. Returns the buffer to which
+     * the caller must append the data for undoing that task's change.
+     *
+     * @param ofStep the index of the commit that changed the task
      */
     Packed next(int ofStep) {
       if (ofStep != step) {

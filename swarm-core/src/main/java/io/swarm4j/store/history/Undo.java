@@ -22,8 +22,8 @@ public interface Undo {
   interface GoingBack {
 
     /**
-     * Returns the object as it was after the change that is being undone, or null if it did not
-     * exist.
+     * Returns the object with the given id in its state before the undo, or null if the object does
+     * not exist in that state.
      */
     @Nullable StoreObject get(Id id);
 

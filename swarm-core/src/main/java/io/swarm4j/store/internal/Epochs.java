@@ -29,8 +29,10 @@ import java.util.concurrent.TimeUnit;
 public final class Epochs {
 
   /**
-   * The number of revisions to skip after a restore if the wall clock is too far behind to supply
-   * the new revision. It corresponds to about two months at a thousand commits per second.
+   * How far the revision jumps after a restore if it cannot be taken from the wall clock. A restore
+   * must skip all revisions that may have been lost, and normally sets the revision to the current
+   * time in microseconds. If the clock is too far behind for that, this number is added instead. It
+   * corresponds to about two months at a thousand commits per second.
    */
   private static final long SKIP_WITHOUT_CLOCK = 5_000_000_000L;
 

@@ -92,8 +92,9 @@ public final class ReadSet {
   }
 
   /**
-   * Adds queries to the read set of {@code tx}, so that they are checked for conflicts although the
-   * request made them outside that transaction. Does nothing if the transaction has no read set.
+   * Adds queries that were made outside {@code tx} to that transaction's read set. The commit then
+   * checks them for conflicts like the transaction's own queries. Does nothing if the transaction
+   * has no read set.
    */
   public static void addTo(Transaction tx, List<ReadKey> keys) {
     ReadSet reads = access().swap(tx, null);

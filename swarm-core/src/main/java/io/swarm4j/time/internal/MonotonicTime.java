@@ -70,8 +70,9 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
   }
 
   /**
-   * Returns the time that a wall clock shows at this reading, given the {@linkplain #originOf
-   * origin} of that clock.
+   * Converts this monotonic time to wall-clock time.
+   *
+   * @param origin the wall-clock time at which the monotonic clock was zero; see {@link #originOf}
    */
   public Instant since(Instant origin) {
     return origin.plusNanos(nanos);

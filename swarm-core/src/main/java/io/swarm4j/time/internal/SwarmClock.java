@@ -85,8 +85,8 @@ public final class SwarmClock implements Loop {
   private volatile @Nullable Instant origin;
 
   /**
-   * Creates a clock that shows the time of the given loop until it receives readings from other
-   * managers.
+   * Creates a clock that wraps the given loop. It shows that loop's own time until it receives the
+   * clock times of other managers.
    */
   public SwarmClock(Loop own) {
     this.own = own;

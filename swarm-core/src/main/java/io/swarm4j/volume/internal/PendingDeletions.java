@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the volume data that nodes have yet to delete. Each pending deletion is stored as a
- * reserved record in the default scope. All methods require the state of the whole swarm, not a
- * view that is confined to one scope.
+ * Tracks the volume data that nodes have yet to delete. Each pending deletion is a {@link
+ * StoredRecord} in the default scope, of a kind that is reserved for the swarm's own use. All
+ * methods must be given the state of the whole swarm, not the part that one tenant can see.
  */
 public final class PendingDeletions {
   private static final String KIND = StoredRecord.RESERVED + "deletion.";

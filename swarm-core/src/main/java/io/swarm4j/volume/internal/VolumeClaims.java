@@ -122,9 +122,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Records the volumes of a slot as located on the node of the slot's newest running task. If no
-   * task is running, the node of {@code seen} is used instead. That report is ignored as outdated
-   * if a newer task of the slot has started.
+   * Records on which node the volumes of a slot are located. This is the node of the slot's newest
+   * running task. If no task is running, it is the node of {@code seen}, unless a newer task of the
+   * slot has already started.
    *
    * @param seen a task of the slot that has just been reported as started, or null
    */

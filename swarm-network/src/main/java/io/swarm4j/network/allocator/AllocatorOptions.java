@@ -52,7 +52,10 @@ public record AllocatorOptions(
         .orThrow();
   }
 
-  /** Creates options that assign published ports from the start of the dynamic range. */
+  /**
+   * Creates options under which the search for a free published port starts at 30000, the first
+   * port of the dynamic range.
+   */
   public AllocatorOptions(
       boolean addressForEveryTask,
       boolean addressForEveryNode,

@@ -362,8 +362,8 @@ public final class FrontendPlan {
   }
 
   /**
-   * Returns the ports that are not open: the ports that this data plane cannot serve, and the ports
-   * that the balancer failed to bind.
+   * Returns the ports that could not be opened. Either this data plane cannot serve such a port, or
+   * the balancer failed to bind it.
    */
   List<ClosedPort> problems(List<BindFailure> failures) {
     Map<String, String> nodes = new HashMap<>();

@@ -358,8 +358,9 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * Returns the host names of a service's tasks that are meant to run. Each name maps to the tasks
-   * to which it currently resolves, which may be none.
+   * Maps the host names of a service's tasks to the tasks that a lookup of each name returns. Tasks
+   * that have been ordered to stop are ignored. A name maps to an empty list if none of its tasks
+   * may be returned now, for example because they are still starting.
    */
   private static Map<String, List<Task>> hosts(State state, ServiceId id) {
     Service service = state.service(id);

@@ -140,8 +140,9 @@ final class ServiceFrontends {
           return other.target();
         }
         if (other.name().equals(port.name()) && other.target() == port.target()) {
-          // Remembers the port with the same name and target as a fallback match, because the
-          // published number may have changed or been assigned dynamically.
+          // Remembers a port with the same name and target port, in case no port has the same
+          // published number. That number may have changed between the spec versions, or have been
+          // assigned dynamically.
           byKind = other.target();
         }
       }

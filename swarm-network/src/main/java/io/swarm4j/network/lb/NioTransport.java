@@ -62,8 +62,8 @@ final class NioTransport implements Transport {
   }
 
   /**
-   * Returns true, because the JDK's selector keeps a cancelled socket registered until its next
-   * select.
+   * Returns true, so that sockets are closed only after the loop's next select. The JDK's selector
+   * keeps a cancelled socket registered until then.
    */
   @Override
   public boolean closesAfterWait() {

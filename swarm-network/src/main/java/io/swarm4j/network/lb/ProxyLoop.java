@@ -27,7 +27,10 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   /** The size of the shared read buffer. It is large because larger reads cost less per byte. */
   private static final int SCRATCH_BYTES = 256 * 1024;
 
-  /** The reduced size of a single read while the loop buffers a lot of data for slow receivers. */
+  /**
+   * The maximum size of one socket read while memory is scarce. This limit applies once the loop
+   * has buffered {@link #A_LOT_KEPT} bytes for slow receivers.
+   */
   private static final int SCARCE_BYTES = 16 * 1024;
 
   private static final int LARGEST_DATAGRAM = 65_535;

@@ -1,7 +1,7 @@
 package io.swarm4j.network.lb;
 
 /**
- * A backend as one frontend configures it, together with the connection counts that all frontends
- * share.
+ * Pairs a backend of one frontend with that backend's connection counts. The counts are shared by
+ * all frontends that use a backend with the same id.
  */
 record Target(Backend backend, BackendState state) {}

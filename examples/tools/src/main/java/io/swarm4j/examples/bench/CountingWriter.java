@@ -86,7 +86,9 @@ final class CountingWriter implements Runnable {
     return writes;
   }
 
-  /** Returns the number of confirmed increments that were later found missing. */
+  /**
+   * Returns how many increments of the counter were acknowledged but missing from a later value.
+   */
   synchronized long lost() {
     return lost;
   }

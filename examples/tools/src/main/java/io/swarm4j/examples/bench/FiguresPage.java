@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Updates the table of benchmark results in a Markdown page. Each row shows a rounded result, that
- * of a comparable program, and the date of the measurement. The page determines which results
- * appear. An update replaces existing rows, and adds rows only if the table is empty.
+ * Updates the table of benchmark results in a Markdown page. Each row shows Swarm4J's rounded
+ * result, the result of a comparable program, and the date of the measurement.
+ *
+ * <p>An update only refreshes the rows that the table already has, so the page decides which
+ * results appear. Rows are added only if the table is empty.
  */
 final class FiguresPage {
   private static final String BEGIN = "<!-- figures -->";

@@ -29,8 +29,8 @@ final class Declared {
   }
 
   /**
-   * Returns whether the difference between Docker's value and Swarm4J's value of a field is
-   * documented.
+   * Returns whether {@code docs/differences.md} allows the field to have the value {@code dockers}
+   * in Docker but {@code ours} in Swarm4J.
    */
   boolean covers(Field field, String dockers, String ours) {
     if (ours.startsWith(dockers + ", waits: ")) {
@@ -60,7 +60,10 @@ final class Declared {
     return pools.replaceAll("Gateway=[^,]*, ", "");
   }
 
-  /** Returns whether a command rolls back an update that did not change the spec. */
+  /**
+   * Returns whether the step is a {@code docker} command that rolls a service back to a previous
+   * spec which equals its current spec.
+   */
   boolean undoesNothing(Step step, Snapshot before) {
     List<String> words = step.words();
     return (words.get(1).equals("rollback") || words.contains("--rollback"))

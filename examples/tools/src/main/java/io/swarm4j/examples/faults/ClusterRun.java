@@ -71,8 +71,8 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Returns the period of the scheduled job in seconds. It is chosen so that at least two runs are
-   * due within the failover time, in which work must move off a lost node.
+   * Returns the interval between runs of the scheduled job, in seconds. At least two runs are due
+   * within {@code failover}, which is the time allowed for moving work off a lost node.
    */
   private static int period(Duration failover) {
     return IntStream.of(30, 10, 5, 2)
@@ -324,8 +324,8 @@ final class ClusterRun implements AutoCloseable {
       case OTHER_FAILOVER, OTHER_SECRET -> cluster.restart(member);
       case OTHER_LIST -> {
         cluster.restart(member);
-        // Sleeps instead of waiting for the member to become healthy, because one address in its
-        // member list never answers.
+        // Sleeps for a fixed time instead of waiting for the member to become healthy. The member's
+        // current list of members contains an address that never answers.
         Thread.sleep(failover.toMillis());
         cluster.changeList(member);
         cluster.restart(member);

@@ -55,10 +55,11 @@ public final class MemberCluster implements AutoCloseable {
   private final FencedResource resource;
 
   /**
-   * Creates a cluster without starting it.
+   * Creates a cluster of test applications without starting it. Each application declares a
+   * singleton worker, sharded workers and a scheduled job.
    *
-   * @param period the seconds between two runs of the scheduled job, which must divide 60; with 0,
-   *     there is no scheduled job, and the singleton and the shards are idle
+   * @param period the seconds between two runs of the scheduled job, which must divide 60. With 0,
+   *     there is no scheduled job, and the singleton and the shards do no work
    */
   public MemberCluster(Path directory, Duration failover, int period) {
     this.directory = directory;

@@ -63,8 +63,8 @@ final class Requests implements AutoCloseable {
   }
 
   /**
-   * Records that a node is about to be lost. Failed requests that began before now, or that begin
-   * within the next half second, are then not counted as failures.
+   * Records that the test is about to make a node fail. A request that starts no later than half a
+   * second from now is then allowed to fail, and is not counted as a failure.
    */
   synchronized void losesNode() {
     lastLoss = System.nanoTime() + LAST_MOMENT.toNanos();

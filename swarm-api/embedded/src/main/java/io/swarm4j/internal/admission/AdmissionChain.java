@@ -160,8 +160,9 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * Runs a write that a follower has forwarded through admission on the leader. If the follower
-   * resends the write during its review, the resent write shares the result of the first.
+   * Applies the leader's admission checks to a write that a follower has forwarded, and then runs
+   * the write. If the follower sends the same write again while the checks are in progress, both
+   * attempts get the same result.
    */
   public CompletionStage<Outcome> forwarded(
       Write write, Function<Transaction, Outcome> request, Runner<Outcome, Outcome> runner) {

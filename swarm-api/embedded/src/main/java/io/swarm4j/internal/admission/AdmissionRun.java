@@ -29,12 +29,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single execution of a request, using the verdicts that the admission hooks have given so far.
+ * One attempt to execute a write request under admission control. The attempt uses the decisions
+ * that the admission hooks have already made about the request's changes.
  *
- * <p>After the request has run, this class reads its changes from the transaction's journal, so
- * that API methods cannot bypass admission and need not invoke it explicitly. If a change has no
- * verdict yet, the execution is aborted with {@link Pending}, and {@link AdmissionChain} runs the
- * request again after the review.
+ * <p>After the request has run, this class reads its changes from the transaction. API methods
+ * therefore cannot bypass admission, and need not invoke it explicitly. If the hooks have not
+ * reviewed a change yet, the attempt is aborted with {@link Pending}. {@link AdmissionChain} then
+ * has the change reviewed and runs the request again.
  *
  * <p>An instance is confined to the thread that runs the request, and is available to the request
  * through a thread-local variable.

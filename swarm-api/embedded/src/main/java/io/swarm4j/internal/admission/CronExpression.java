@@ -58,8 +58,9 @@ public final class CronExpression {
   }
 
   /**
-   * One alternative of a cron expression, with the matching values of each field stored as a bit
-   * set.
+   * The times that a cron expression matches, with the values of each field stored as a bit set. An
+   * expression whose fields contain alternatives separated by {@code |} has one instance for each
+   * alternative.
    *
    * @param bothDays true if a date must match both the day of the month and the day of the week,
    *     false if either is enough

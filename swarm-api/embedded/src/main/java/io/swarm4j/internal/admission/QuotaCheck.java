@@ -48,8 +48,9 @@ public final class QuotaCheck {
   }
 
   /**
-   * Adds a fault to {@code check} for each quota limit that is exceeded, unless the service
-   * requests no more of that resource than before.
+   * Checks a service against the quotas that cover it, and adds an error to {@code check} for each
+   * exceeded limit. An exceeded limit is tolerated if the new spec requests no more of that
+   * resource than the current spec.
    *
    * @param present the service's current spec, or null for a new service
    */

@@ -219,7 +219,11 @@ final class QuotaUsage {
         : Math.max(1, whole.nodes().stream().filter(spec.task().placement()::allows).count());
   }
 
-  /** Returns the number of runs of a job that are active or can start without a user request. */
+  /**
+   * Returns how many simultaneous runs of a job count against the quota. The count covers the
+   * active runs, and the runs that the swarm may start on its own because of a schedule or a
+   * change.
+   */
   private static long runs(Service job) {
     JobPolicy policy = job.spec().effectiveJob();
     JobStatus status = job.job();

@@ -71,8 +71,8 @@ public final class Readmission {
   }
 
   private static void service(State state, @Nullable Service before, Service after) {
-    // Skips the check of the health probes, because the manager that ran the request has already
-    // checked that the nodes can execute them.
+    // Validates the spec without checking whether the nodes can execute its health probes. The
+    // follower that forwarded the request has already checked that.
     SpecValidator admission = new SpecValidator(state, container -> List.of(), List.of());
     if (before == null) {
       admission.newService(after.spec());

@@ -24,8 +24,8 @@ final class ReviewTurns {
   private final ArrayDeque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
 
   /**
-   * Creates an empty queue. Each next request is started on {@code executor}, so that a long queue
-   * does not overflow the stack.
+   * Creates an empty queue. When a request completes, the next one is started on {@code executor}
+   * instead of the same call stack, so that a long queue does not overflow the stack.
    */
   ReviewTurns(Executor executor) {
     this.executor = executor;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredBytes {
   /**
-   * The storage budget of a scope (tenant) in bytes. It applies if the restricted admission profile
-   * is enabled and the scope's quota does not limit stored bytes.
+   * The default limit on the bytes that managers store for one tenant. It applies if the swarm uses
+   * the restricted admission profile and the tenant's quota sets no limit on stored bytes.
    */
   private static final long DEFAULT_BUDGET = 16L << 20;
 

@@ -140,8 +140,8 @@ final class TaskCopies {
   }
 
   /**
-   * Returns the version of a secret or config that a task currently has. If that version is unknown
-   * or no longer stored, returns the version that a new task would get.
+   * Returns the version of a secret or config that a task has received. If the task has reported no
+   * version, or that version has been deleted, returns the version that a new task would receive.
    */
   private static @Nullable VersionedPayload payload(
       State own, PayloadReference reference, List<PayloadVersion> inPlace) {

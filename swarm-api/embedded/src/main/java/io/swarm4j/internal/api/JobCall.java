@@ -351,8 +351,8 @@ final class JobCall {
                   + job
                   + " may have run, and the swarm keeps no run of that call. The call was not"
                   + " started again; check its effect before you repeat it"));
-      // Submits the call again. It was accepted but no commit has shown its run, so the leader has
-      // dropped it from the job's queue.
+      // Submits the request to run the job again. The leader had accepted the request, but no
+      // commit has contained its run, so the leader must have dropped it from the job's queue.
     } else if (accepted) {
       current.step = Step.ACCEPTED;
       submission = new Submission();

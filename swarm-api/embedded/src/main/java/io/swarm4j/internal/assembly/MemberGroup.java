@@ -44,8 +44,9 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
   }
 
   /**
-   * Stops the reconcilers of all managers and waits briefly for pending commits. This prevents a
-   * manager that becomes leader during the shutdown from writing changes that cannot be committed.
+   * Stops all managers from making further changes of their own, and waits briefly for pending
+   * commits. Without this step, a manager that becomes leader during the shutdown would start its
+   * reconcilers, and their changes could no longer be committed.
    */
   private void rest() {
     CompletableFuture<?>[] resting =

@@ -22,9 +22,11 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the scheduler's placement model for the most recently explained views of the state.
- * Building a model visits all tasks, so explaining all services would take quadratic time without
- * the cache. This class is thread-safe.
+ * Caches the scheduler's model of the cluster, which is needed to explain why tasks can or cannot
+ * be placed. One model is kept for each of the few most recently used versions of the state.
+ *
+ * <p>Building a model visits all tasks, so explaining all services would take quadratic time
+ * without the cache. This class is thread-safe.
  */
 public final class PlacementModels {
   /**

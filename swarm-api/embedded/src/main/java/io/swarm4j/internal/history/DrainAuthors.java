@@ -37,8 +37,8 @@ public final class DrainAuthors {
   }
 
   /**
-   * Returns whether the author of every remembered drain has been looked up, so that no earlier
-   * commits need to be read.
+   * Returns whether the commit that started the drain has been found for every history entry that a
+   * node drain caused. If so, no older commits need to be read to find out who drained the nodes.
    */
   boolean areNamed() {
     return nameless.isEmpty();

@@ -63,9 +63,9 @@ public final class HistoryWords {
   private @Nullable Map<List<Object>, Task> ended;
 
   /**
-   * Creates the formatter for one commit.
+   * Creates a formatter that describes the changes of one commit.
    *
-   * @param before the state, rewound to just before the commit
+   * @param before the swarm's state just before that commit
    */
   HistoryWords(Step step, List<Change> changes, Rewind before) {
     this.step = step;

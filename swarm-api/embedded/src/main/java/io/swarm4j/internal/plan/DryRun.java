@@ -170,8 +170,9 @@ public final class DryRun implements AutoCloseable {
         inTime
             ? List.of()
             : leavingTasks().from(node(before.id())).stream()
-                // Omits tasks that are already stopping, because a drain with a zero timeout has
-                // told all tasks to stop.
+                // Omits the tasks that are already stopping, because they no longer wait for a
+                // replacement. With a drain timeout of zero, all tasks have been ordered to stop by
+                // now.
                 .filter(task -> task.stage() != Stage.ENDING)
                 .toList();
     time.runUntil(() -> isLeft(before.id()), HORIZON);

@@ -298,7 +298,10 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     return new Premise.Key(type, scope, "", Objects.requireNonNull(name, "name"));
   }
 
-  /** Records a write whose step runs in a transaction that is confined to this object's scope. */
+  /**
+   * Adds a write to this transaction. {@code step} performs the write later, at commit time, and
+   * can access only the objects of this instance's scope.
+   */
   private <S> Written write(Premise.Key key, Class<S> type, S content, Draft.Step step) {
     return write(key, type, content, 0, step);
   }

@@ -67,8 +67,8 @@ public final class Fields {
   }
 
   /**
-   * Returns the paths of the nested objects that the request omitted, and of the fields recorded
-   * with {@link #leftOut(String)}.
+   * Returns the paths of the fields that the request omitted. Omitted nested objects are included
+   * automatically. Other fields are included only if they were passed to {@link #leftOut(String)}.
    */
   Set<String> leftOut() {
     return notes.leftOut();

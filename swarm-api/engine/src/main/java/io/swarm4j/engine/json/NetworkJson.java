@@ -172,9 +172,12 @@ public final class NetworkJson {
   }
 
   /**
-   * Returns the labels of the service's current spec rather than of the task's spec version. The
-   * name and id of a standalone container are stored in these labels only after its placeholder
-   * task has been created.
+   * Returns the current labels of the task's service, which may be newer than the spec that the
+   * task was created from.
+   *
+   * <p>This matters for standalone containers, which the swarm represents by a placeholder service
+   * and task. The container's name and id are added to the service's labels only after the task has
+   * been created.
    */
   private static Map<String, String> labelsOf(Task task, View view) {
     Service service = view.service(task.serviceId());

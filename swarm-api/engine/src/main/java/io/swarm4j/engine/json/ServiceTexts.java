@@ -21,8 +21,8 @@ public final class ServiceTexts {
       ",\"ServiceStatus\":".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
   /**
-   * The view for which the cached JSON was written. The reference is soft, because the view retains
-   * secrets and configs that may have been removed since.
+   * The version of the swarm's state from which the cached JSON was generated. The reference is
+   * soft, because an old state retains secrets and configs that may have been removed since.
    */
   private SoftReference<View> writtenFor = new SoftReference<>(View.EMPTY);
 

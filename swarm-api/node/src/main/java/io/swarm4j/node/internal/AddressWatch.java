@@ -24,8 +24,9 @@ final class AddressWatch {
   static final Duration PERIOD = Duration.ofSeconds(2);
 
   /**
-   * The maximum number of consecutive checks that skip listing all interfaces. The full list must
-   * still be read occasionally, because the host can gain an address at any time.
+   * The maximum number of consecutive quick checks, which only confirm that the host still has the
+   * addresses in use. The next check then lists all network interfaces, because only that detects
+   * an address that the host has gained.
    */
   private static final int MAX_SKIPPED = 30;
 

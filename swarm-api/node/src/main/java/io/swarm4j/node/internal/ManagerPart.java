@@ -489,8 +489,9 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /**
-   * Periodically reads the addresses of the other managers from the whole state. Changes that
-   * arrive as commits are handled by {@link #committed}.
+   * Updates the known addresses of the other managers by scanning all nodes in the state, and
+   * schedules the next scan. Between scans, {@link #committed} handles the changes of individual
+   * commits.
    */
   private void learnPeers() {
     View view = view();

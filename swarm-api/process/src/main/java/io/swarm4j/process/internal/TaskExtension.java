@@ -52,7 +52,10 @@ public interface TaskExtension extends AutoCloseable {
    */
   default void starting() throws IOException {}
 
-  /** Returns a path to the same file that needs no quotes in a shell's command line. */
+  /**
+   * Returns a path to {@code file} that can be used in a shell command without quoting, for example
+   * through a symbolic link.
+   */
   default Path plainPath(Path file) throws IOException {
     return file;
   }

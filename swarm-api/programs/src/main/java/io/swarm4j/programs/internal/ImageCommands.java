@@ -45,7 +45,8 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
   }
 
   /**
-   * Writes a script for each command.
+   * Writes a shell script for each additional command that the image provides, such as {@code
+   * pg_isready}.
    *
    * @param searchPath the {@code PATH} that the scripts use, which must not contain the scripts'
    *     own folder

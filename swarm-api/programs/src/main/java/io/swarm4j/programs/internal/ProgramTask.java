@@ -348,7 +348,9 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public boolean listensOn(int port, InetSocketAddress place, BooleanSupplier accepted) {
-    // Until the program has bound its mapped port, an unrelated socket may be listening there.
+    // Ignores the port until a Java program has reported binding it. If task ports are mapped to
+    // free ports of the machine, an unrelated socket may be listening on the mapped port until
+    // then.
     boolean unbound = invocation.isJava() && network.isMapped() && !network.ports().contains(port);
     boolean open = !unbound && accepted.getAsBoolean() && !isOnAllAddresses(place);
     listened |= open;

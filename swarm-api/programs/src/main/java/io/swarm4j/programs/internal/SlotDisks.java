@@ -178,9 +178,11 @@ final class SlotDisks {
   }
 
   /**
-   * Returns whether {@code task} replaces {@code predecessor} with the same task spec, and that
-   * spec mounts a writable volume. A changed spec does not count, because a start-first update asks
-   * for both tasks to run at the same time.
+   * Returns whether the two tasks have the same task spec, and that spec mounts a writable volume.
+   * Such tasks must not run at the same time.
+   *
+   * <p>Returns false if the specs differ. The tasks then overlap because of a start-first update,
+   * which explicitly asks for both to run at the same time.
    */
   private static boolean sharesVolume(TaskContext predecessor, TaskContext task) {
     return predecessor.service().task().equals(task.service().task())

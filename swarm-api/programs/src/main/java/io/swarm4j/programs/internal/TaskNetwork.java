@@ -55,8 +55,9 @@ final class TaskNetwork {
   private final Map<Integer, Ip> callers = new ConcurrentHashMap<>();
 
   /**
-   * Maps each UDP port of the machine that this task was the last to bind to the port number that
-   * the task sees. Used only if all tasks share 127.0.0.1.
+   * The UDP ports that this task has bound, as a map from the actual port on the machine to the
+   * port number that the task sees. An entry is removed when another task binds the same port on
+   * the machine. Used only if all tasks share 127.0.0.1.
    */
   private final Map<Integer, Integer> datagramPorts = new ConcurrentHashMap<>();
 

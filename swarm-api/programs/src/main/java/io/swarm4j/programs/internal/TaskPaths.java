@@ -24,9 +24,10 @@ final class TaskPaths {
       Pattern.compile("\\$\\{(address|port|SWARM_[A-Z0-9_]+)}");
 
   /**
-   * The machine's standard temporary folders. An anonymous mount at one of these paths is not
-   * substituted in arguments, because the machine's folder serves the same purpose and contains the
-   * task's own files.
+   * The machine's standard temporary folders. Normally, a mount's container path in a task's
+   * arguments is replaced by the mount's location on this machine. That is not done for an
+   * anonymous mount at one of these paths. The machine's folder serves the same purpose, and the
+   * task's own files lie inside it.
    */
   private static final Set<String> SCRATCH =
       Set.of("/tmp", "/var/tmp", "/run", "/var/run", "/dev/shm");

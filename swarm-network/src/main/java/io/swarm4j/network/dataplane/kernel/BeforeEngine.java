@@ -26,9 +26,10 @@ record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements
   private static final String LOOPBACK = "127.0.0.0/8";
 
   /**
-   * The nftables table that drops external packets with loopback addresses. It compensates for
-   * enabling {@code route_localnet}, and like that setting it stays for the lifetime of the
-   * namespace.
+   * The nftables table that drops packets with a loopback address unless they arrive on the
+   * loopback interface. The kernel normally drops them itself, but this class disables that
+   * protection by setting {@code route_localnet}. Both the table and the setting stay for the
+   * lifetime of the namespace.
    */
   private static final String GUARD = "ip swarm4j_loopback";
 

@@ -100,8 +100,8 @@ final class Ipsec {
       remove();
       return;
     }
-    // The SPI is derived from the secret, so an existing association with a desired SPI already has
-    // the right key.
+    // Treats each existing security association with a desired SPI as correct. Its key need not be
+    // compared, because the SPI is derived from the same secret as the key.
     Map<String, String> present = new TreeMap<>();
     sentByAssociation()
         .keySet()

@@ -336,7 +336,10 @@ public record KernelConfig(
       services = List.copyOf(services);
     }
 
-    /** Creates a task whose DNS queries reach the node without redirection. */
+    /**
+     * Creates a task that already sends its DNS queries to this node, so that no NAT rule has to
+     * redirect them.
+     */
     public LocalTask(
         String id,
         NetworkNamespace namespace,

@@ -310,11 +310,11 @@ public final class KernelNode {
   }
 
   /**
-   * Returns a stage that completes with the node's overlay networks once the bridges of all of the
-   * task's networks exist.
+   * Waits until this node has a bridge for each of the task's networks. The returned stage then
+   * completes with the node's overlay networks.
    *
-   * <p>For a task of a named scope (tenant), the result contains only networks of that scope.
-   * {@link #started} connects such a task to the ingress network.
+   * <p>If the task belongs to a tenant, the result contains only that tenant's networks. Such a
+   * task is connected to the ingress network later, by {@link #started}.
    */
   public CompletionStage<Map<NetworkId, Overlay>> ready(Task task) {
     CompletableFuture<Map<NetworkId, Overlay>> done = new CompletableFuture<>();

@@ -279,10 +279,11 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the network through which published ports reach a task, or null if there is none. For a
-   * task of the default scope, this is the ingress network if the task is attached to it, and
-   * otherwise the task's first network. For a tenant's task, it is the network of the task's
-   * default route.
+   * Returns the network through which published ports reach a task, or null if there is none.
+   *
+   * <p>A task that belongs to a tenant is reached through the network that has its default route.
+   * Any other task is reached through the ingress network if it is attached to that network, and
+   * otherwise through its first network.
    */
   private static @Nullable Network entrance(State state, Task task) {
     if (!task.scope().isEmpty()) {

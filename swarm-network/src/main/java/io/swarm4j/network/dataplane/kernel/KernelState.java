@@ -263,7 +263,10 @@ final class KernelState {
     }
   }
 
-  /** Updates the host's IPv6 table, and creates the table when it gets its first entries. */
+  /**
+   * Changes the host's nftables table for IPv6 from {@code before} to {@code after}. The table is
+   * created if {@code before} is empty.
+   */
   private void changeHostIpv6(NatTable before, NatTable after) {
     if (!before.equals(after)) {
       host.nft(before.isEmpty() ? after.create(true) : before.changesTo(after));

@@ -216,17 +216,18 @@ final class OverlayDevices {
   private static List<String> forget(Ip gone, Overlay overlay) {
     String entry = linkAddress(gone) + " dev " + overlay.vxlan();
     if (gone.equals(overlay.address())) {
-      // Deletes only the VXLAN device's entry. The address now belongs to the bridge itself, so the
-      // bridge's entry must stay.
+      // Deletes the forwarding entry only from the VXLAN device. The address has become the
+      // bridge's own address, so the bridge must keep its forwarding entry.
       return List.of("fdb del " + entry);
     }
     return List.of("fdb replace " + entry + " master static", "fdb del " + entry + " self master");
   }
 
   /**
-   * Compares the next addresses of two sorted lists during a merge. Returns a negative number if
-   * {@code before} comes first, a positive number if {@code after} comes first, and 0 if the
-   * addresses are equal.
+   * Compares the address at index {@code b} of {@code before} with the address at index {@code a}
+   * of {@code after}, for a merge of the two sorted lists. Returns a negative number if the address
+   * in {@code before} comes first, a positive number if the address in {@code after} comes first,
+   * and 0 if they are equal. A list whose end has been reached comes last.
    */
   private static int order(int b, List<Remote> before, int a, List<Remote> after) {
     if (b == before.size() || a == after.size()) {

@@ -32,8 +32,9 @@ final class Steering {
   static final String MARKED = "meta mark & " + BIT + " != 0";
 
   /**
-   * The nft expression that matches all connections except those from an external machine whose
-   * address lies within an overlay's subnet.
+   * The nft expression that matches every connection whose client is not foreign. A foreign client
+   * is a machine outside the overlay networks whose address happens to lie within an overlay's
+   * subnet.
    */
   static final String NOT_FOREIGN = "ct mark & " + BIT + " == 0";
 

@@ -137,8 +137,9 @@ final class TaskNamespaces {
   }
 
   /**
-   * Closes the nft sessions that have been idle for more than {@link #IDLE_ROUNDS} calls. Each
-   * session costs a process and a thread, which a task without changes does not need.
+   * Closes the {@code nft} sessions of tasks whose rules have not changed recently. A session is
+   * closed once it has been unused for more than {@link #IDLE_ROUNDS} calls of this method. Each
+   * open session costs a process and a thread.
    */
   void closeIdleSessions() {
     for (String task : List.copyOf(sessions.keySet())) {

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A task's overlay interface whose MAC address is not the one derived from its IP address, so that
- * other nodes cannot reach the task. Docker Engine 28 ignores the requested MAC address and picks a
- * random one for a container that is connected after its creation.
+ * Describes an overlay interface of a task that has the wrong MAC address. Other nodes derive a
+ * task's MAC address from its IP address, so they cannot reach this task.
+ *
+ * <p>This happens with Docker Engine 28 if a container is connected to a network after its
+ * creation. The engine then ignores the requested MAC address and picks a random one.
  */
 record WrongLinkAddress(String task, Link link, String intended) {
 

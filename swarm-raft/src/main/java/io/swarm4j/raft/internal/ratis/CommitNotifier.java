@@ -36,8 +36,8 @@ public final class CommitNotifier implements AutoCloseable {
   private static final Duration DELAY = Duration.ofMillis(5);
 
   /**
-   * Time without a response after which a follower gets only the regular heartbeats, in
-   * milliseconds.
+   * The time in milliseconds after which a follower that has not responded stops getting early
+   * heartbeats about new commits. The follower still gets the regular heartbeats.
    */
   private static final long SILENT_MILLIS = 500;
 

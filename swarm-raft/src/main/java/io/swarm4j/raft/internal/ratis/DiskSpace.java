@@ -19,8 +19,9 @@ public final class DiskSpace {
   private DiskSpace() {}
 
   /**
-   * Throws {@link UnavailableException} if the directory has so little free space that writing the
-   * first vote could fail.
+   * Throws {@link UnavailableException} if the directory has too little free space to start a
+   * manager. With less space, Ratis could fail to write the file in which it stores its election
+   * vote.
    */
   public static void check(Path directory) {
     long free;

@@ -75,9 +75,10 @@ public final class OpenConnections implements AutoCloseable {
   }
 
   /**
-   * Closes the connection to a member whose address has changed. This is needed on the leader too,
-   * because Ratis would keep sending entries to the old address, where they are neither answered
-   * nor refused. May be called on any thread.
+   * Closes the connection to a member whose address has changed. May be called on any thread.
+   *
+   * <p>Even the leader must close such a connection. Otherwise Ratis would keep sending log entries
+   * to the old address, where they are neither answered nor refused.
    */
   public void moved(String member) {
     loop.execute(() -> drop(member, new IOException("the member's address has changed")));

@@ -117,8 +117,10 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Records a container's name and id, taken from the engine's inspect response, in all placeholder
-   * services that hold addresses for the container.
+   * Stores a standalone container's name and id in the swarm. The swarm reserves addresses for such
+   * a container through placeholder services, and this method updates all of them.
+   *
+   * @param container the engine's inspect response for the container
    */
   void identify(ObjectNode container) {
     View view = access.local().knownView();

@@ -58,7 +58,10 @@ final class OpenStreams {
         grant, (same, sinks) -> sinks.remove(sink) && sinks.isEmpty() ? null : sinks);
   }
 
-  /** Returns each pair of credential and caller identity that currently has open streams. */
+  /**
+   * Returns the clients that currently have open streams. Each element is a distinct combination of
+   * a credential and a caller identity.
+   */
   synchronized List<Grant> grants() {
     return new ArrayList<>(streams.keySet());
   }

@@ -115,8 +115,9 @@ public final class EngineOutlet implements Outlet {
   }
 
   /**
-   * Returns whether a worker without access to the swarm's state must handle a request itself,
-   * because the request may involve a swarm network.
+   * Returns whether this worker node must handle an Engine API request itself instead of passing it
+   * to the container engine. That applies to the requests that may involve a swarm network. This
+   * check is for nodes that have no access to the swarm's state.
    */
   private boolean isOfWorker(List<String> path, Request request) {
     if (access.seat().standing() != NodeSeat.Standing.ACTIVE) {

@@ -21,7 +21,8 @@ public final class DataPlanes {
   private DataPlanes() {}
 
   /**
-   * Checks that the data plane of the node's runtime, if it has one, can use the node's addresses.
+   * Checks that the node's configured addresses can be resolved and used for the traffic of tasks.
+   * Does nothing if the node's runtime has no data plane of its own.
    */
   public static void requireAddress(NodeSettings settings) {
     NodeNetwork own = settings.runtime().network();

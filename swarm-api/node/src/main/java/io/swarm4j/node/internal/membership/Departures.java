@@ -52,9 +52,11 @@ public final class Departures {
   }
 
   /**
-   * Drains an active node before its shutdown, or makes the node active again after its restart. A
-   * node that an operator has paused or drained keeps its availability. A node is also not drained
-   * if no other node can be given tasks.
+   * Handles a node's request to begin or end its own drain. A node begins the drain before it shuts
+   * down, and ends the drain after its restart to become active again.
+   *
+   * <p>If an operator has paused or drained the node, its availability is not changed. The node is
+   * also not drained if no other node can take tasks.
    */
   public static Drained drain(Transaction tx, NodeId id, DrainRequest request) {
     Node node = tx.node(id);

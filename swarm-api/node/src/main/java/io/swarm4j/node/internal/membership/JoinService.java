@@ -157,7 +157,8 @@ public final class JoinService {
 
   private static JoinSecret find(Authority authority, Payload secret) {
     JoinSecret found = null;
-    // Compare all secrets, so that the response time reveals nothing.
+    // Compares all secrets even after a match, so that the response time does not reveal which one
+    // matched.
     for (JoinSecret each : authority.secrets()) {
       if (JoinToken.sameSecret(each.secret(), secret)) {
         found = each;

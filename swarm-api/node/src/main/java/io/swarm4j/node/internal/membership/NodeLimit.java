@@ -26,8 +26,9 @@ record NodeLimit(long heapBytes, LongSupplier openFiles) {
   private static final long OTHER_FILES = 512;
 
   /**
-   * The number of nodes below which no limit is checked. Small swarms skip the check because
-   * reading the limit on open files loads a library.
+   * The number of nodes from which the leader checks that it has enough heap and file descriptors
+   * for another node. Smaller swarms skip the check, because reading the limit on open files loads
+   * a library.
    */
   private static final int ALWAYS = 100;
 

@@ -40,9 +40,12 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   static final int PART = 1000;
 
   /**
-   * Returns the first network state messages of a worker node's new session. The objects are
-   * divided into buckets, and only the buckets whose checksums differ from the worker's are sent.
-   * The objects that all workers share come first, followed by the additions for this worker.
+   * Returns the messages that bring a worker's copy of the network state up to date at the start of
+   * a session.
+   *
+   * <p>The state's objects are divided into buckets, and a bucket is sent only if its checksum
+   * differs from the worker's. The objects that all workers receive are sent first, followed by the
+   * objects that are specific to this worker.
    *
    * @param known the checksums of the state that the worker has from an earlier session, or null if
    *     it has none

@@ -220,8 +220,8 @@ public final class AuthInterceptor implements ServerInterceptor {
 
   private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status why) {
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-    // Logs a rejected relay call only at debug level, because it is repeated every second for each
-    // task.
+    // Logs a rejected call that relays a connection to a task only at debug level, because the
+    // caller repeats it every second for each task.
     boolean repeated = LASTING.contains(method.getFullMethodName());
     // Logs UNAVAILABLE only at debug level, because the caller retries until there is a leader.
     boolean retried = why.getCode() == Status.Code.UNAVAILABLE;

@@ -216,7 +216,8 @@ public final class RemoteManagers implements Managers {
         if (sayLastWords()) {
           channel.shutdown();
         } else {
-          // Abort the connection, or a busy manager would still perform a useless handshake.
+          // Aborts the connection, because nothing was sent on it. After a graceful shutdown, a
+          // busy manager would still spend time on the handshake.
           channel.shutdownNow();
         }
       }

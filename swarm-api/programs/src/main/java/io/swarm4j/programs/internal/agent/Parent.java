@@ -29,8 +29,8 @@ public final class Parent {
   public static final String NAME = "name";
 
   /**
-   * The request {@code place PORT}, which returns the machine port to bind instead of the given
-   * port of the task, or 0 for any free port.
+   * The name of the request {@code place PORT}, which the Java agent sends before the program binds
+   * {@code PORT}. The response is the port of the machine to bind instead, or 0 for any free port.
    */
   public static final String PLACE = "place";
 
@@ -54,8 +54,9 @@ public final class Parent {
   public static final String SEND = "send";
 
   /**
-   * The request {@code caller MACHINE-PORT}, which returns the address of the task that has
-   * connected from that port, or an empty string if no task has.
+   * The name of the request {@code caller MACHINE-PORT}, with which the Java agent identifies the
+   * peer of an incoming connection. The response is the address of the task that connected from
+   * that port of the machine, or an empty string if no task did.
    */
   public static final String CALLER = "caller";
 
