@@ -219,9 +219,9 @@ public final class Program {
    * folder. That folder is inside the service's mount if a mount covers the path, and is an
    * anonymous volume otherwise.
    *
-   * <p>If the service comes from a file that is interpreted as {@code docker compose} does, the
-   * anonymous volume survives restarts and updates. A task is then killed before its replacement
-   * starts in the same folder.
+   * <p>If the service was deployed with the semantics of {@code docker compose}, the anonymous
+   * volume survives restarts and updates. The old task is then killed before its replacement
+   * starts, because both use the same folder.
    *
    * @param path the absolute path that the folder has in the image, such as {@code /data}
    * @throws io.swarm4j.model.InvalidSpecException if the path is not absolute and normalized

@@ -100,8 +100,9 @@ final class Fencing {
   }
 
   /**
-   * Retries the start of the tasks that {@link #admit} has held back. These are fenced tasks, which
-   * may run only while the node holds a lease for them.
+   * Tries again to start the tasks that {@link #admit} has made wait. These tasks may run only
+   * while the node holds a valid lease from the leader, so that they never overlap with their
+   * replacements.
    */
   void resume() {
     List<TaskRun> again = List.copyOf(waiting);

@@ -43,8 +43,8 @@ final class HealthChecks implements AutoCloseable {
   private long results;
 
   /**
-   * Whether the task keeps running if it becomes unhealthy after it has passed its checks, as it
-   * would under Docker Compose.
+   * Whether the task keeps running when it becomes unhealthy, as a container does under Docker
+   * Compose. This applies only after the task has passed its health checks once.
    */
   private boolean tolerant;
 

@@ -30,8 +30,8 @@ public final class InputPipe extends InputStream {
   }
 
   /**
-   * Appends data to the pipe. The pipe has no size limit of its own, so the caller must not send
-   * more than it has been granted.
+   * Appends data to the pipe. The pipe does not limit its size, and relies on flow control instead.
+   * The caller must not send more bytes than the credit that it has received.
    */
   public void feed(byte[] bytes) {
     synchronized (lock) {

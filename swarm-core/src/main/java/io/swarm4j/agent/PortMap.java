@@ -73,8 +73,8 @@ public final class PortMap {
   }
 
   /**
-   * Returns the socket address that was {@linkplain #reserve reserved} for a service's port, or
-   * null if the service may use any port on this machine.
+   * Returns the address on 127.0.0.1 that {@link #reserve} has chosen for a port of a service.
+   * Returns null if none was chosen, in which case the service may use any port on this machine.
    */
   public @Nullable InetSocketAddress reserved(Ip address, int port) {
     Integer found = ofTasks.get(new Place(address, port));

@@ -70,8 +70,8 @@ final class PortWatch implements AutoCloseable {
   }
 
   /**
-   * Returns a declared port on which the task is not listening yet, or null if no port is awaited
-   * any more.
+   * Returns a declared port that the task must still open before it counts as ready, or null if
+   * there is no such port.
    */
   @Nullable Integer awaited() {
     return awaited;

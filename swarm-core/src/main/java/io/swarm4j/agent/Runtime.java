@@ -90,9 +90,9 @@ public interface Runtime extends AutoCloseable {
   CompletionStage<List<Container>> recover();
 
   /**
-   * Prepares a simulated power failure, which a following {@link #close} completes. From now on,
-   * clients of this runtime's tasks get no answers, and do not see their connections close when the
-   * tasks end.
+   * Makes the tasks of this runtime stop responding, as the first step of a simulated power
+   * failure. The caller then calls {@link #close} to end the tasks. Their clients get no responses,
+   * and do not see their connections close, just as if the machine had lost power.
    *
    * @return for each task, a handle that keeps the task's sockets open until the handle is closed.
    *     The map is empty if the runtime does not support this, which is the default

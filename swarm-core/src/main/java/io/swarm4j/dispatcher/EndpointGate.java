@@ -13,12 +13,13 @@ import java.util.concurrent.CompletionStage;
 public interface EndpointGate {
 
   /**
-   * Returns a stage that completes when a task may be stopped.
+   * Returns a stage that completes when the load balancers no longer send traffic to a task, so
+   * that the task may be stopped.
    *
-   * @param task a running task that is to be stopped, as of {@code revision}
-   * @param revision the first revision whose state no longer contains the task's endpoint
-   * @return a stage that completes, on any thread, when the endpoint has been withdrawn everywhere
-   *     or the withdrawal has timed out; it never fails
+   * @param task the running task that is to be stopped, in its state at {@code revision}
+   * @param revision the revision that removed the task from its service's endpoints
+   * @return a stage that completes, on any thread, when all load balancers have removed the task or
+   *     the wait has timed out. The stage never fails
    */
   CompletionStage<Void> withdrawn(Task task, long revision);
 

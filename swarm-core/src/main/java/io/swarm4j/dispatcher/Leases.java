@@ -245,8 +245,8 @@ final class Leases {
     if (left.compareTo(Duration.ZERO) > 0) {
       checkAfter(lease, left);
     } else if (due.plus(beat).isBefore(MonotonicTime.now(loop))) {
-      // The timer fired late, so this manager was paused. Checks the lease again later, so that
-      // queued heartbeats are processed first.
+      // Postpones the expiry by one heartbeat period. The timer fired late, so this manager was
+      // paused, and heartbeats that renew the lease may still be queued.
       checkAfter(lease, beat);
     } else {
       expire(lease);

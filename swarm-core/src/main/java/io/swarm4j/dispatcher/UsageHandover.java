@@ -54,8 +54,9 @@ final class UsageHandover {
   }
 
   /**
-   * Returns a stage that completes once this leader has received the resource usage totals that
-   * earlier leaders reported. The stage fails if too few managers register within five seconds.
+   * Returns a stage that completes once this leader has the resource usage totals of the earlier
+   * leaders. The managers keep these totals in memory, and send them when they register with a new
+   * leader. The stage fails if too few managers register within five seconds.
    */
   CompletionStage<Void> received() {
     CompletableFuture<Void> done = new CompletableFuture<>();

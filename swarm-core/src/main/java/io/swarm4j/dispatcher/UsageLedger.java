@@ -66,11 +66,13 @@ final class UsageLedger implements Reconciler {
   }
 
   /**
-   * Adds resource usage samples to the running totals (accounts) of their tasks.
+   * Adds resource usage samples to the running totals of their tasks.
    *
-   * @param node the node that took the samples, whose totals are accepted only for its own tasks;
-   *     null for totals that an earlier leader has already accepted
-   * @param store whether to store the accounts now, instead of at the next checkpoint
+   * @param node the node that sent the samples. Cumulative values are ignored for tasks that do not
+   *     run on this node. Null skips this check, for totals that an earlier leader has already
+   *     checked
+   * @param store whether to write the totals to the store now, instead of at the next periodic
+   *     checkpoint
    * @return the totals that have changed but are not stored by this call
    */
   List<Sample> take(Transaction tx, @Nullable NodeId node, List<Sample> samples, boolean store) {

@@ -142,8 +142,9 @@ final class UsageSurvey {
       if (samples.putIfAbsent(node.id(), measured.samples()) != null) {
         return; // Ignore a duplicate message.
       }
-      // Records the samples although they are too late for this report, because no later sample
-      // contains their connections.
+      // Adds late samples to the usage totals, although this survey has already returned its
+      // report. A node reports each new connection only once, so dropping the samples would lose
+      // those connections.
       if (concluded) {
         writes.offer(
             tx -> {

@@ -73,7 +73,7 @@ public record Mount(
 
   /**
    * {@return whether this mount is a named volume of the {@code local} driver} Such a volume keeps
-   * its data on one node, where the next task of the slot can reuse it.
+   * its data on one node. When a task is replaced, its replacement can reuse the data on that node.
    */
   public boolean isLocalData() {
     return type == MountType.VOLUME && source != null && (driver == null || driver.equals("local"));

@@ -163,9 +163,9 @@ public record Task(
   }
 
   /**
-   * {@return whether this task is waiting to inherit the resources of its predecessor on the same
-   * node} This applies to a stop-first replacement that has not been told to start. Such a task
-   * does not count towards the node's load.
+   * {@return whether this task is waiting to take over the resources of the task that it replaces}
+   * This is the case if both tasks are on the same node, the old task must stop first, and this
+   * task has not been told to start yet. Such a task does not count towards the node's load.
    */
   public boolean waitsForRoom() {
     return takeover != null

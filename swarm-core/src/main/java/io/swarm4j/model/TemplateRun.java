@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** Performs one expansion of a {@link Template} by evaluating its syntax tree. */
 final class TemplateRun {
   /**
-   * The fixed work that each evaluation step costs, so that even nested loops without output
-   * exhaust the budget.
+   * The amount of work that each evaluation step charges to the template's work limit. Steps are
+   * charged even if they produce no output, so that nested loops cannot run for an unlimited time.
    */
   private static final int WORK_OF_STEP = 20;
 

@@ -16,11 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops a running task early if its replacement cannot get an IP address in any other way. This
- * happens when the service has a fixed address, or the network has no free address left.
+ * Stops a running task early if its replacement needs the task's IP address. This happens when the
+ * service has a fixed address, or when the network has no free address left.
  *
- * <p>The old task keeps running if a different task would get the released address, or if another
- * address is about to become free.
+ * <p>The old task is not stopped if a task other than its replacement would get the freed address.
+ * It is also not stopped if another address is about to become free.
  */
 final class AddressHandover {
   private final Set<TaskId> successors = new LinkedHashSet<>();

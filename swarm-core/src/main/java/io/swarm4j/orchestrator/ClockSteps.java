@@ -30,8 +30,8 @@ final class ClockSteps {
   private static final int MAX_AHEAD = 10_000;
 
   /**
-   * How far a timestamp may lie in the future and still be used unchanged. Followers put timestamps
-   * on the requests that they run, and their clocks can be slightly ahead.
+   * How far a timestamp may be ahead of the leader's clock without being corrected. Some tolerance
+   * is needed, because followers also write timestamps, and their clocks can be slightly ahead.
    */
   private static final Duration MAX_LEAD = Duration.ofSeconds(2);
 

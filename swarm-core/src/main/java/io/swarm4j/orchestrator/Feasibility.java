@@ -43,8 +43,9 @@ final class Feasibility {
   }
 
   /**
-   * Returns the reason why a new task can never start while the old task of its slot is running, or
-   * an empty string if it can.
+   * Checks whether a replacement task has room to start while the task that it replaces is still
+   * running. Returns the reason why that is never possible for this service, or an empty string if
+   * it is possible.
    */
   static String noRoomBeside(Transaction tx, Service service) {
     ServiceSpec spec = service.spec();

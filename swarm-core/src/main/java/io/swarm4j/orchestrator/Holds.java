@@ -73,10 +73,10 @@ final class Holds {
   }
 
   /**
-   * Returns a copy of the service in which the update that is waiting for jobs, canaries or
-   * approval (the held release) is marked as approved.
+   * Returns a copy of the service in which the pending update is marked as approved. The update
+   * must be held, which means that it is waiting for jobs, canary tasks or approval.
    *
-   * @throws ConflictException if no release is held, or the held release has failed
+   * @throws ConflictException if no update is held, or the held update has failed
    */
   static Service promoted(Service service) {
     Hold hold = required(service, "promote");

@@ -215,9 +215,10 @@ final class PendingStarts {
   }
 
   /**
-   * Makes a prepared task wait until {@code due} and for the {@code awaited} tasks, and starts the
-   * timeouts for those that are already stopping. A new leader uses this to resume the waits of the
-   * previous leader.
+   * Schedules the start of a task again after a change of leader, because the previous leader's
+   * timers are lost. The task starts when {@code due} has passed and the {@code awaited} tasks have
+   * terminated. For each awaited task that is already stopping, this method starts a timeout that
+   * limits the wait.
    */
   void recall(Transaction tx, Task next, Set<TaskId> awaited, Instant due) {
     for (TaskId predecessor : awaited) {

@@ -244,7 +244,8 @@ public final class Preemption implements Reconciler {
               + priority(tx, victim);
       restarts.restart(tx, other, victim, new Reason.Stopped(detail), detail);
     }
-    // Move the task to the end, so that other tasks of equal priority come first.
+    // Moves the task to the end of the waiting tasks, so that other tasks of equal priority get
+    // their turn first.
     waiting.remove(task.id());
     waiting.put(task.id(), found.stream().map(Task::id).toList());
   }

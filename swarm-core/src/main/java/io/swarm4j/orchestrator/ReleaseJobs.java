@@ -30,10 +30,10 @@ final class ReleaseJobs {
   /**
    * The progress of the jobs that must complete before a service's update may proceed.
    *
-   * @param hold the status of the waiting update, with the runs that count and the jobs that have
-   *     completed
-   * @param awaited describes the job that the update is waiting for or that has failed; empty if
-   *     all jobs have completed
+   * @param hold the status of the waiting update. It lists the jobs that have completed and, for
+   *     each job, the earliest run whose success satisfies the update
+   * @param awaited describes the job that the update is waiting for or that has failed, or is empty
+   *     if all jobs have completed
    */
   record Progress(Hold hold, String awaited, boolean failed) {}
 

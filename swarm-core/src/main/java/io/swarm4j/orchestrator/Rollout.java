@@ -127,9 +127,9 @@ final class Rollout {
   /**
    * Creates a roll-out, which begins when {@link #start} is called.
    *
-   * @param order the update order to use, which differs from the order in {@code policy} if
-   *     start-first is impossible
-   * @param dirty the slots to replace, in order
+   * @param order whether each old task stops before or after its replacement starts. This overrides
+   *     {@code policy}, which may ask for start-first where that is impossible
+   * @param dirty the slots whose tasks must be replaced, in the order of replacement
    */
   Rollout(
       Control control,
@@ -358,8 +358,8 @@ final class Rollout {
         if (OutdatedTasks.isOutdated(tx, present, task)) {
           old.add(task);
         } else {
-          // Reuses this replacement task, which an earlier leader created or which was created
-          // before the roll-out paused.
+          // Uses this task as the replacement instead of creating another. An earlier leader
+          // created it, or this roll-out did before it was paused.
           begun = task;
         }
       }

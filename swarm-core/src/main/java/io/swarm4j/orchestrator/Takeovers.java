@@ -26,13 +26,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Stops a running task once its successor in the same slot is ready to take over. With the order
- * stop-first, the successor must be prepared, and with start-first it must serve traffic. Updates,
- * drains and all other moves share this mechanism.
+ * Stops a running task once its replacement is ready to take over. With the order stop-first, the
+ * replacement must be prepared on its node, so that it only has to be started. With start-first,
+ * the replacement must already serve traffic. Updates, drains and all other moves of tasks share
+ * this mechanism.
  *
  * <p>A stop-first move also waits until the service's {@link MovePolicy} allows one more task to be
- * missing. A task is never stopped for a successor that would then have to wait for another
- * service.
+ * unavailable. A task is never stopped while its replacement would still have to wait for a service
+ * that it depends on.
  */
 @Internal
 public final class Takeovers {

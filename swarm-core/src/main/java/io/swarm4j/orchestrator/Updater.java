@@ -407,8 +407,9 @@ public final class Updater implements Reconciler {
   private static void complete(Transaction tx, Service service, boolean rollback) {
     Service done = RolloutLog.ended(service, tx.now(), RolloutRecord.Outcome.COMPLETED, "");
     UpdateStatus status = service.updateStatus();
-    // An abort completes immediately. Keep its cause in the message, or the docker CLI would never
-    // show it.
+    // Keeps the reason for an aborted update in the final status message. The rollback after an
+    // abort completes immediately, so the docker CLI would never see the earlier message that gave
+    // the reason.
     String aborted =
         status != null && status.message().startsWith(Holds.ABORTED) ? ", " + status.message() : "";
     tx.put(

@@ -57,8 +57,8 @@ final class CommittedItems {
   }
 
   /**
-   * Delivers the items that a replica lacks, up to but excluding index {@code upTo}. Must be called
-   * on the loop of the replica's manager.
+   * Delivers the committed log entries and term changes that a manager has not applied yet, up to
+   * but excluding index {@code upTo}. Must be called on that manager's loop.
    */
   void deliver(SimulatedLog log, long upTo) {
     Voter voter = log.voter;

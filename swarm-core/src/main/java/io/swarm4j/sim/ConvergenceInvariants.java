@@ -132,8 +132,9 @@ final class ConvergenceInvariants {
   }
 
   /**
-   * Records that a task of the service's current roll-out has started. This is remembered here
-   * because scaling down may delete the task before the update completes.
+   * Records that the service's current update has started at least one new task. The later check of
+   * the completed update cannot rely on the state for this, because scaling down may have deleted
+   * the task by then.
    */
   private void noteStart(View view, Task task) {
     Service service = view.service(task.serviceId());

@@ -36,8 +36,8 @@ final class DeclaredWorkerInvariants {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * How long a node that resumes from a pause may take to notice that its lease for running a
-   * singleton, shard or job has expired.
+   * How long a node may take, after it resumes from a pause, to notice that its lease has expired.
+   * The lease is the node's permission to run a singleton, shard or job.
    */
   private static final Duration NOTICE = Duration.ofMillis(500);
 

@@ -41,8 +41,8 @@ final class HeldReleasesAreWhole implements Invariant {
   private final Map<ServiceId, Integer> completed = new HashMap<>();
 
   /**
-   * For each service whose update is waiting for jobs, the last run number that each of those jobs
-   * had when the update began.
+   * The number of each job's latest run at the time when a service update began to wait for that
+   * job. The outer key is the service that is being updated, and the inner key is the job.
    */
   private final Map<ServiceId, Map<ServiceId, Integer>> earlierRuns = new HashMap<>();
 

@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Checks that the task reaper enforces the task history limit. A slot, or one run of a job in a
- * slot, may exceed the limit for at most 30 seconds. Terminated tasks whose desired state is REMOVE
- * must be deleted within the same time.
+ * Checks that the task reaper deletes old tasks within 30 seconds. No slot may keep more tasks than
+ * the task history limit allows for longer than that. For a job, the tasks of each run are counted
+ * separately. Terminated tasks whose desired state is REMOVE must also be deleted within 30
+ * seconds.
  */
 final class HistoryIsLimited implements Invariant {
   private static final Duration TIME_TO_REAP = Duration.ofSeconds(30);

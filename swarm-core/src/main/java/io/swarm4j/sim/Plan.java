@@ -80,8 +80,8 @@ public final class Plan {
   }
 
   /**
-   * Returns the plan that runs after this plan has finished and the swarm has settled. Its times
-   * are counted from that moment.
+   * Returns the follow-up plan, which runs after this plan has finished and the swarm has settled.
+   * The start times of its steps are relative to the moment at which the swarm settled.
    */
   Plan epilogue() {
     if (epilogue == null) {

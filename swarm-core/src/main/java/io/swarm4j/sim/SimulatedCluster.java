@@ -607,8 +607,8 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the model in which the managers are copies of one application, and form a swarm from a
-   * configured list of addresses. The first call powers off all managers.
+   * Returns the object that runs the managers as copies of one application, which form a swarm from
+   * a configured list of addresses. The first call creates the object and powers off all managers.
    */
   SimulatedMembers members() {
     if (members == null) {

@@ -474,8 +474,9 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Resolves the uncommitted entries of a lost leader. Entries that a majority has on disk are
-   * committed. The others are dropped, or are appended later as stale entries.
+   * Decides what happens to the entries that were still uncommitted when the leader was lost.
+   * Entries that a majority has on disk are committed. Each other entry is either dropped or, at
+   * random, appended to the log after a delay, when it is already stale.
    */
   private void resolveInFlight() {
     long now = time.elapsed().toNanos();

@@ -102,8 +102,8 @@ final class SimulatedMembers {
       named(name).kill(false);
     }
     if (!named(name).isUp()) {
-      // Tells the checks of the application's singletons and jobs about the outage, which may have
-      // been too short for their periodic poll to notice.
+      // Reports the outage to the invariant checker for singletons and jobs. The checker only
+      // polls, so it could miss a short outage.
       workers.disturbed();
     }
     named(name).start();

@@ -54,8 +54,9 @@ public interface SimulatedParts {
   }
 
   /**
-   * Returns the gate with which a machine's dispatcher delays stopping a task until the load
-   * balancers have withdrawn it. By default it returns {@code gate}.
+   * Returns the {@link EndpointGate} that a machine's dispatcher uses. The gate delays stopping a
+   * task until the load balancers no longer send traffic to the task. By default, this method
+   * returns {@code gate} unchanged.
    */
   default EndpointGate gate(String machine, EndpointGate gate) {
     return gate;

@@ -37,9 +37,9 @@ final class SlotsReturnToTheirData implements Invariant {
   private static final int MAX_SLOTS = 1_000;
 
   /**
-   * The nodes that may have the data of each volume of a slot. These are the node on which the slot
-   * last had its only running task, and all nodes to which a task of the slot has been assigned
-   * since.
+   * The nodes that may hold the data of each volume of a slot. Whenever the slot has only one task
+   * and that task is running, the set is reset to that task's node. Every node that is assigned a
+   * task of the slot afterwards is added.
    */
   private final Map<Data, Set<NodeId>> places = new HashMap<>();
 
@@ -102,8 +102,9 @@ final class SlotsReturnToTheirData implements Invariant {
   }
 
   /**
-   * Returns whether a service's move policy requires its tasks to run where their data is. Returns
-   * true for null, because a service that did not exist yet had no other policy.
+   * Returns whether a service's move policy requires its tasks to run on the node that has their
+   * data. Returns true for null, because the caller checks the service both before and after a
+   * commit, and a new service is null before the commit.
    */
   private static boolean requires(@Nullable Service service) {
     return service == null

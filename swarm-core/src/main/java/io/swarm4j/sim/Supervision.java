@@ -33,7 +33,7 @@ final class Supervision {
   private final SimulatedCluster cluster;
   private final boolean enabled;
   private final List<Invariant> invariants = new ArrayList<>();
-  // This is a ring buffer indexed by revision.
+  // Holds the most recent commits in a ring buffer that is indexed by revision.
   private final @Nullable Commit[] remembered = new Commit[REMEMBERED];
   private final Set<TaskId> started = new HashSet<>();
 
@@ -130,8 +130,8 @@ final class Supervision {
   }
 
   /**
-   * Checks that a replica commits the same changes at a revision as the first manager that
-   * committed it.
+   * Checks that all managers commit the same changes at a revision. The given commit is compared
+   * with the first commit that was recorded for its revision.
    */
   private void compare(String machine, Commit commit) {
     Commit first = remembered[(int) (commit.revision() % REMEMBERED)];

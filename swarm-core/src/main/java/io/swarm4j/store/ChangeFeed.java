@@ -50,7 +50,7 @@ public final class ChangeFeed implements AutoCloseable {
   private final long mostKept;
   private Commit[] ring;
   private long first = 1; // The oldest retained revision.
-  private long last; // The newest published revision.
+  private long last; // The revision of the newest commit in this feed.
   private long kept; // Estimated heap size of the retained commits, in bytes.
   private boolean closed;
 

@@ -76,8 +76,9 @@ public interface Log extends AutoCloseable {
      * Reports that a new leadership term has begun. Any entry of an earlier term that is delivered
      * afterwards is stale, and every replica rejects it.
      *
-     * <p>This method is called at the same position between entries on every replica, after a
-     * snapshot is restored, and when the log is opened, so all replicas agree on the term.
+     * <p>Every replica receives this call at the same position in the sequence of log entries, so
+     * all replicas agree on the term. The method is also called after a snapshot is restored, and
+     * when the log is opened.
      */
     void termBegan(long term);
 

@@ -15,8 +15,8 @@ public final class StoredHistory {
   private StoredHistory() {}
 
   /**
-   * Returns the earliest revision that can be reconstructed from the state's history, or the
-   * state's own revision if it has no history.
+   * Returns the earliest revision whose state can still be reconstructed from the history that is
+   * stored with {@code present}. Returns the revision of {@code present} if no history is stored.
    */
   public static long since(View present) {
     long since = present.tables().chronicle().since();

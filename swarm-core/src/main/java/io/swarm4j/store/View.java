@@ -95,7 +95,10 @@ public final class View extends StateReader implements State {
     return !tables.objects().scopes().isEmpty();
   }
 
-  /** Returns {@code other} confined to the same scope as this view. */
+  /**
+   * Returns {@code other} with the same restriction as this view. If this view shows only the
+   * objects of one scope, so does the result.
+   */
   View alike(View other) {
     return rule.isNone() ? other : other.under(rule);
   }

@@ -154,8 +154,9 @@ final class LogMerge<T> {
   }
 
   /**
-   * Returns whether the merge is blocked on the given log, because that log has no buffered lines
-   * and has not finished delivering its backlog.
+   * Returns whether the merge must wait for more lines from the given log before it can emit the
+   * next line. This is the case if the log has no buffered lines, and has not yet delivered all the
+   * lines that its task wrote earlier.
    */
   boolean awaits(Input input) {
     return !input.caughtUp && silent.contains(input);

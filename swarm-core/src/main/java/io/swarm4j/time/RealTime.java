@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class RealTime implements Time {
   /**
-   * The thread group for new threads, which is that of the creator of this object. Without it, a
-   * thread that is started on demand would join the group of whichever task triggered its start.
+   * The thread group of the thread that created this object. New threads are put into this group.
+   * Otherwise a thread that is started on demand would inherit the group of whichever task
+   * triggered its start.
    */
   private final ThreadGroup home = Thread.currentThread().getThreadGroup();
 

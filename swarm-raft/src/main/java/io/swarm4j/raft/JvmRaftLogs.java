@@ -69,8 +69,8 @@ public final class JvmRaftLogs implements ReplicatedLogs {
                   .id(manager)
                   .group(group)
                   .directory(own)
-                  // Only a manager without a log uses this list of founding members. The other
-                  // managers have stored their own list.
+                  // Passes the initial members of the Raft group. A manager uses this list only if
+                  // it has no log yet, and otherwise uses the list that it has stored.
                   .founders(managers)
                   .transport(new RaftTransport.InJvm(network))
                   .timing(RaftTiming.IN_PROCESS)

@@ -25,8 +25,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
 
   /**
-   * A session timeout that disables session resumption. TLS 1.3 limits the lifetime of tickets to
-   * one week, so the JDK issues no tickets with a longer timeout.
+   * A TLS session timeout that disables session resumption. TLS 1.3 allows a session ticket to live
+   * for at most one week. If the timeout is longer than that, the JDK issues no tickets at all.
    */
   private static final Duration WITHOUT_TICKETS = Duration.ofDays(8);
 

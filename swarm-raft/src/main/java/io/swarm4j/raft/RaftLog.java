@@ -307,7 +307,8 @@ public final class RaftLog implements ReplicatedLog {
       before = lastChange;
       lastChange = change;
     }
-    // Use a new thread, because Ratis holds locks while it completes the previous change.
+    // Starts the change on a new thread. This callback may run on the Ratis thread that completed
+    // the previous change, and that thread still holds Ratis's locks.
     before.whenComplete((over, any) -> changes.newThread(() -> begin(plan, change)).start());
     return change.minimalCompletionStage();
   }

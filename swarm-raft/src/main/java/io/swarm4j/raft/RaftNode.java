@@ -189,8 +189,9 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Checks that the directory belongs to this member and is intact, and only then completes any
-   * interrupted renames. Returns the stored member file, or a new one if the directory is new.
+   * Checks that the data directory belongs to this Raft member and is intact. Only then does it
+   * repair the renames of log and snapshot folders that a crash may have interrupted. Returns the
+   * stored {@link MemberFile}, or a new one if the directory is new.
    */
   private MemberFile prepareDirectory() {
     Path directory = options.directory();
@@ -586,9 +587,10 @@ final class RaftNode implements AutoCloseable {
       if (division == null || lost.get() != null || MemberFile.isMissing(options.directory())) {
         return;
       }
-      // The final snapshot is written after the server has closed, so that the other managers do
-      // not wait for a busy leader. In-process managers skip it, because they replay entries with
-      // code that is already JIT-compiled.
+      // Writes a final snapshot to speed up the next start. This happens after the server has
+      // closed, so that the other managers do not wait for a leader that is busy writing. Managers
+      // that share one JVM skip the snapshot, because they replay the log quickly with code that is
+      // already JIT-compiled.
       if (options.transport() instanceof RaftTransport.Tcp) {
         stateMachine.prepareNextStart();
       }

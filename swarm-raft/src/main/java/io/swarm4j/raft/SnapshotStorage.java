@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Snapshot storage that lists its directory only when it is opened and when {@link
  * #loadLatestSnapshot} is called.
  *
- * <p>Ratis requests the latest snapshot for every append, and the superclass lists the directory
- * each time as long as there is no snapshot. Such a listing could also find the first snapshot
- * before it has been synced and has its digest, and the append fails if that snapshot is registered
- * concurrently.
+ * <p>Ratis asks for the latest snapshot on every log append. As long as there is no snapshot, the
+ * superclass lists the directory each time. Such a listing could also find the first snapshot too
+ * early, before its file is synced and its digest is written. The append then fails if another
+ * thread registers that snapshot at the same time.
  */
 final class SnapshotStorage extends SimpleStateMachineStorage {
   private volatile boolean hasSnapshot;

@@ -90,7 +90,10 @@ final class ClusterModel {
      */
     default void moved(ServiceUsage service) {}
 
-    /** Called when the placement rules that apply to a group have changed. */
+    /**
+     * Called when the placement rules for a group of tasks have changed. A group consists of the
+     * tasks of one service and spec version.
+     */
     default void rulesChanged(TaskGroup group) {}
   }
 
@@ -216,7 +219,8 @@ final class ClusterModel {
     }
     TaskGroup group = groupOf(task, state);
     if (group == null) {
-      // Ignores the task, because its service is already deleted and the task will be deleted too.
+      // Ignores the task, because its service or its spec version no longer exists. The task will
+      // be deleted too.
       return;
     }
     int slot = SchedulingState.slot(code);
@@ -290,8 +294,10 @@ final class ClusterModel {
   }
 
   /**
-   * Returns a selector that chooses nodes for the tasks of a group among the first {@code count}
-   * entries of {@code slots}.
+   * Returns a selector that chooses a node for each of the group's tasks.
+   *
+   * @param slots the candidate nodes, as indexes into the {@link NodeTable}
+   * @param count the number of leading elements of {@code slots} that are in use
    */
   NodeSelector fill(TaskGroup group, int[] slots, int count, Instant now) {
     expireFailures(group, now);
@@ -366,7 +372,8 @@ final class ClusterModel {
   }
 
   /**
-   * Records that a task now owns the node capacity that the last call of {@link #take} reserved.
+   * Assigns the most recent reservation to a task. The reservation is the room on a node that the
+   * last call of {@link #take} set aside.
    *
    * @return the generic resources that the task receives
    */

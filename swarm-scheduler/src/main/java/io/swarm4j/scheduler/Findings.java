@@ -51,8 +51,9 @@ final class Findings {
   private final Map<Rule, Map<Integer, Finding>> rules = new HashMap<>();
 
   /**
-   * The cached reasons for rejecting a node that have no cache of their own. They are keyed by the
-   * number of the filter, and then by the value that determines the reason's text.
+   * Caches the reasons for rejecting a node, except for the kinds of reason that the fields above
+   * cache. The outer key is the number of the filter that rejected the node. The inner key is the
+   * value that determines the reason's text.
    */
   private final Map<Integer, Map<Object, Finding>> others = new HashMap<>();
 

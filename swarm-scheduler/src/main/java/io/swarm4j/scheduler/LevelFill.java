@@ -10,8 +10,8 @@ package io.swarm4j.scheduler;
  */
 final class LevelFill implements NodeSelector {
   /**
-   * The number of nodes without room that the selector tries before it restricts its candidates to
-   * the nodes with enough free CPU and memory.
+   * The number of full nodes that the selector tries one by one. After that many, it removes all
+   * nodes without enough free CPU or memory from its candidates at once.
    */
   private static final int MAX_MISSES = 32;
 
@@ -151,8 +151,9 @@ final class LevelFill implements NodeSelector {
   }
 
   /**
-   * Reserves room on the next node in ascending order of task count, and returns the node's index
-   * in the {@link NodeTable}. Returns -1 if the selector has switched to taking nodes from a heap.
+   * Reserves room on the next candidate node, and returns the node's index in the {@link
+   * NodeTable}. The nodes are visited in ascending order of their task count. Returns -1 when no
+   * candidate is left, after which the selector continues with the nodes in its heap.
    */
   private int nextFromLevels() {
     while (stage == Stage.LEVELS) {
@@ -193,8 +194,9 @@ final class LevelFill implements NodeSelector {
       }
       model.take(group, slot);
       if (stage == Stage.HEAP_OF_NEW) {
-        // Removes the node from this heap of nodes without a task of the service. The next stage
-        // adds it again, with the other nodes that run the service.
+        // Removes the node, because it now has a task of the service and the heap holds only nodes
+        // without one. When the heap is empty, addNodesOfService refills it with the nodes that
+        // have such tasks.
         heap.removeTop();
       } else {
         heap.replaceTop(rank(slot));

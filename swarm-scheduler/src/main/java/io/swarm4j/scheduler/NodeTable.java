@@ -55,8 +55,8 @@ final class NodeTable {
   int[] tasks = new int[0];
 
   /**
-   * Maps each node's slot, which is its index in this table's arrays, to its position in the
-   * pseudo-random tie-breaking order. The value is -1 for a slot without a node.
+   * The position of each node in the pseudo-random order that breaks ties between nodes. The array
+   * is indexed by the node's index in this table. The value is -1 for an unused index.
    */
   int[] positions = new int[0];
 

@@ -56,7 +56,10 @@ final class Objections {
     return findings;
   }
 
-  /** Returns the number of nodes that were rejected for exactly this list of reasons. */
+  /**
+   * Returns the number of nodes that were rejected for all the reasons that this object holds, and
+   * for no others.
+   */
   int nodes() {
     return nodes;
   }

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reserves a node during preemption, by presenting it to the scheduler as paused until the
- * preempted tasks have terminated. Otherwise lower-priority tasks, including the replacements of
- * the preempted tasks, would take the freed capacity bit by bit and be preempted again, in an
- * endless cycle.
+ * Reserves a node for a high-priority task while the tasks that it preempts are stopping. The
+ * scheduler sees the node as paused until all these tasks have terminated.
+ *
+ * <p>Without the reservation, lower-priority tasks would take the capacity as each part of it
+ * becomes free. These include the replacements of the preempted tasks. They would then be preempted
+ * again, in an endless cycle.
  */
 final class PreemptionReservation {
   private final ClusterModel model;

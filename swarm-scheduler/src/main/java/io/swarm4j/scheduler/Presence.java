@@ -99,8 +99,10 @@ final class Presence {
   }
 
   /**
-   * Returns the service's lowest task count among the given values of the node attribute, such as a
-   * set of zones. The values are given as the bit set {@code among}. Returns 0 if the set is empty.
+   * Returns the lowest number of tasks that the service has in any of the given zones, or other
+   * values of the node attribute. Returns 0 if no value is given.
+   *
+   * @param among a bit set in which each bit stands for one value of the attribute
    */
   int least(long[] among) {
     int least = Integer.MAX_VALUE;

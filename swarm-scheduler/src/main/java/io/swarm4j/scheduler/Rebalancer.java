@@ -153,8 +153,8 @@ public final class Rebalancer implements Reconciler {
   }
 
   /**
-   * Checks whether a change reports that a task has become ready, after the last rebalancing had to
-   * skip that task because it was still starting.
+   * Checks whether {@code change} makes a task ready that was still starting during the last
+   * rebalancing. That rebalancing had to skip the task, so another rebalancing may be needed.
    */
   private static boolean wasPassedOver(Change change, @Nullable Rebalancing last) {
     Instant ended = last == null || !last.message().isEmpty() ? null : last.ended();

@@ -244,7 +244,8 @@ final class RuleBook {
               affinity.weight(), affinity.service(), presence(other, affinity.attribute()), isOwn);
     }
     ServiceUsage target =
-        // An empty placeholder represents a target service that has no task yet.
+        // If the service that the affinity names has no task yet, uses an empty ServiceUsage in its
+        // place.
         other == null ? new ServiceUsage(group.service.id, nodes) : other;
     AffinityGroup affinityGroup =
         affinity.isRequired() && other != null && cycle.contains(other)
@@ -299,8 +300,9 @@ final class RuleBook {
   }
 
   /**
-   * Returns the names of the services that must run near the named service, directly or through
-   * other services.
+   * Returns the names of the services that have a required affinity to the named service.
+   * Affinities are followed transitively. If A must run near B, and B must run near the named
+   * service, the result contains both A and B.
    */
   private Set<String> nearTo(String name) {
     Set<String> found = new LinkedHashSet<>();

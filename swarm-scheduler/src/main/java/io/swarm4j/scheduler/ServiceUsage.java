@@ -21,7 +21,10 @@ final class ServiceUsage {
 
   final ServiceId id;
 
-  /** The number of the service's active tasks on each node, keyed by {@link NodeTable} slot. */
+  /**
+   * The number of the service's active tasks on each node. The key is the node's index in the
+   * {@link NodeTable}.
+   */
   final IntCounts counts = new IntCounts();
 
   /** The task groups of the service, one for each spec version that is in use. */

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Maps each task to an integer that encodes its {@link SchedulingState} and node. Tasks without an
  * entry map to 0.
  *
- * <p>The index makes updates of the model idempotent, because it shows whether a change has already
- * been applied. It is an open-addressing hash table that needs about 16 bytes per task.
+ * <p>The scheduler keeps an in-memory model of the cluster. This index shows whether the model
+ * already reflects a change of a task, so that no change is applied twice. The index is an
+ * open-addressing hash table that needs about 16 bytes per task.
  */
 final class TaskIndex {
   private static final int SMALLEST = 64;

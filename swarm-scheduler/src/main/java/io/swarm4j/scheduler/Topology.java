@@ -55,8 +55,8 @@ final class Topology {
   }
 
   /**
-   * Returns the exclusive upper bound of the numbers that identify the distinct values of this node
-   * attribute.
+   * Returns the size that an array needs to hold one element for each distinct value of this node
+   * attribute. The values are numbered from 0, and every number is below the result.
    */
   int valueCount() {
     return attribute.isNode() ? table.slotCount() : numbers.size();

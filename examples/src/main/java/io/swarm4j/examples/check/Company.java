@@ -52,7 +52,9 @@ final class Company {
     return stack + "_customer";
   }
 
-  /** Returns the socket address of the balance service's published port on a node. */
+  /**
+   * Returns the socket address at which a node publishes the port of the service named "balance".
+   */
   InetSocketAddress at(String nodeAddress) {
     return new InetSocketAddress(nodeAddress, publishedPort());
   }

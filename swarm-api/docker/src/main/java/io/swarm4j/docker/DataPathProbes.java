@@ -109,8 +109,9 @@ final class DataPathProbes {
   }
 
   /**
-   * Returns the other ready nodes that have a data path address. The list starts after this node's
-   * id, so that greetings are spread evenly over the nodes.
+   * Returns the other nodes that are ready and have an address for overlay traffic. The list is
+   * sorted by id, but starts after this node's id and wraps around. Each node thus sends its
+   * periodic probes in a different order, which spreads them evenly.
    */
   private List<Peer> peers() {
     View view = states.get();

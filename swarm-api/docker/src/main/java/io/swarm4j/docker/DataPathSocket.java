@@ -135,8 +135,8 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     Ip address = wanted;
     Ip own = behind(address);
     if (!told || !own.equals(local) || !address.equals(advertised)) {
-      // Warns only if the advertised address is new. If it is unchanged, the host has merely lost
-      // an address.
+      // Warns that the host lacks the advertised address, but only on the first check or after that
+      // address has changed. Otherwise the host has merely lost an address that it had before.
       if (!own.equals(address) && !(told && address.equals(advertised))) {
         LOG.warn(
             "this host does not have the advertised address {}; other nodes can reach it only if"

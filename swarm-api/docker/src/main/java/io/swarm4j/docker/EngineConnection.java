@@ -38,9 +38,9 @@ final class EngineConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineConnection.class);
 
   /**
-   * A placeholder image name with which docker-java commands are constructed, before the real name
-   * is set. The library parses the constructor's image name to look up credentials, and rejects
-   * some valid names, such as {@code my--app}.
+   * A dummy image name that is passed to the constructors of docker-java commands. The real name is
+   * set afterwards. The constructors parse the name to look up credentials, and would reject some
+   * valid names, such as {@code my--app}.
    */
   private static final String UNPARSED = "unused.invalid/unused";
 

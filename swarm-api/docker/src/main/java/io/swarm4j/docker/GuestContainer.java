@@ -62,7 +62,10 @@ final class GuestContainer implements Container {
    */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** How long to search for the first process of a container that is about to start. */
+  /**
+   * How long to poll for the first process of a container that is about to start. The process is
+   * needed to redirect the container's DNS queries before its program runs.
+   */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration START_POLL_INTERVAL = Duration.ofMillis(5);
@@ -250,9 +253,10 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Inspects the standalone container, and reports its state to the node's agent and data plane. If
-   * the container was connected to the network after its creation, the returned stage completes
-   * once the data plane has applied the change.
+   * Inspects the standalone container on the engine. Passes its exit code and address to the node's
+   * agent, and its network namespace and ports to the data plane. If the container was connected to
+   * the network after its creation, the returned stage completes once the data plane has configured
+   * the container.
    */
   private synchronized CompletionStage<Void> follow(String container) {
     InspectContainerResponse found = runtime.onEngine().inspect(container);

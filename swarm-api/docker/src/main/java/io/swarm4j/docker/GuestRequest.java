@@ -29,11 +29,13 @@ final class GuestRequest {
   }
 
   /**
-   * Returns the request body with the networks, addresses and DNS servers that a container of the
-   * task would get.
+   * Returns the body of the client's request to create a container, rewritten so that the container
+   * joins the swarm's networks. The container gets the networks, addresses and DNS servers of the
+   * given task.
    *
    * @param networks the network settings that were prepared for the task
-   * @param task the task that holds the container's addresses. Its spec refers to networks by id
+   * @param task the placeholder task that reserves the container's addresses in the swarm. Its spec
+   *     refers to networks by id
    * @param labels additional labels for the container
    */
   byte[] on(Attachments networks, TaskContext task, Map<String, String> labels) throws IOException {

@@ -98,8 +98,9 @@ final class HostSubnets {
   }
 
   /**
-   * Returns the node's description with the host's subnets added, and with a status message about
-   * any overlap with a swarm network.
+   * Returns the node's description with the subnets that the host uses for its routes and its
+   * engine's networks. If any of these subnets overlaps a network of the swarm, the description
+   * also reports that problem.
    */
   synchronized NodeDescription complete(NodeDescription description) {
     List<Subnet> all =

@@ -279,8 +279,8 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   /**
-   * Removes the swarm's networks on the engine that a previous run of the node left without a
-   * container. This method blocks.
+   * Removes unused networks that a previous run of this node left on the container engine. These
+   * are the swarm's networks to which no container is attached. This method blocks.
    */
   synchronized void removeAbandoned() {
     unused.addAll(networks.empty());

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogPosition {
   /**
-   * How far out of order the lines of stdout and stderr may be relative to each other. Reading
-   * resumes this long before the latest line.
+   * The maximum time by which the lines of stdout and stderr may be out of order relative to each
+   * other. After a reconnect, the log is requested from this long before the latest line that was
+   * read, so that no line is missed.
    */
   private static final Duration DISORDER = Duration.ofSeconds(2);
 

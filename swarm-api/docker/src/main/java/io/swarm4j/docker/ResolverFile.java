@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Generates the {@code resolv.conf} of containers on the swarm's networks.
  *
- * <p>The engine's own file would put its embedded DNS server before the swarm's. That server
- * resolves a container's hostname to the container's address, even if a service has the same name.
+ * <p>The file that the container engine generates is unsuitable, because queries would go to the
+ * engine's embedded DNS server before the swarm's DNS server. The embedded server resolves a
+ * container's hostname to that container's address. This would hide a service that has the same
+ * name.
  */
 final class ResolverFile {
   static final String PATH = "/etc/resolv.conf";

@@ -43,11 +43,12 @@ final class Reading {
   private boolean project;
 
   /**
-   * Creates the state for a new pass.
+   * Creates the state for reading the compose files of one stack.
    *
-   * @param dotEnv the variables from the {@code .env} file, which those in {@code options} override
-   * @param names the names of the compose files, in the order by which errors and warnings are
-   *     sorted
+   * @param dotEnv the variables from the {@code .env} file. The variables in {@code options}
+   *     override them
+   * @param names the names of the compose files. Errors and warnings are sorted by file in this
+   *     order
    */
   Reading(ComposeOptions options, Files files, Map<String, String> dotEnv, List<String> names) {
     this.options = options;

@@ -105,8 +105,9 @@ final class RuleReader {
   }
 
   /**
-   * Adds the positions of the rules to {@code origins}, so that errors that the whole service spec
-   * finds in a rule are reported at that rule.
+   * Records in {@code origins} where each placement rule appears in the compose file. If the
+   * validation of the finished service spec rejects a rule, the error can then point to that
+   * position.
    */
   void locate(Origins origins) {
     origins

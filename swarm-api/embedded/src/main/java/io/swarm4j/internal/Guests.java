@@ -28,14 +28,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attaches standalone containers ("guests") to the swarm's overlay networks. A standalone container
- * is created by a client directly on a node's container engine.
+ * Attaches standalone containers to the swarm's overlay networks. A standalone container, or guest,
+ * is one that a client creates directly on a node's container engine, as with {@code docker run}.
  *
- * <p>Each container is represented in the swarm's state by a placeholder service, whose task holds
- * the container's addresses for as long as the container exists. Every network that is connected
- * later gets a further placeholder service. A command executed in the placeholder task translates a
- * client's request for the container into a request that the node's engine understands. The
- * commands {@link #CONNECT} and {@link #DISCONNECT} are the exceptions.
+ * <p>A placeholder service represents each container in the swarm's state. The task of that service
+ * reserves the container's addresses for as long as the container exists. If the container is
+ * connected to another network later, it gets a further placeholder service.
+ *
+ * <p>Executing a command in a placeholder task normally translates a request. The input is the
+ * client's request for the container, and the output is a request that the node's engine
+ * understands. Only the commands {@link #CONNECT} and {@link #DISCONNECT} work differently.
  *
  * <p>Nodes send the records of this class to each other, so new record components may only be
  * appended.

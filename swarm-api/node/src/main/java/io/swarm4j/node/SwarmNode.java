@@ -192,8 +192,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Returns the running components of this node, or null if it is not in a swarm. The components
-   * already exist while a configured cluster is still forming.
+   * Returns the running components of this node, or null if the node is not in a swarm. A node that
+   * was built with a list of members has these components even while the members are still forming
+   * their swarm.
    */
   @Nullable MemberNode member() {
     return member;
@@ -415,7 +416,10 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Starts this node as a member after the leader of a configured cluster has admitted it. */
+  /**
+   * Starts this node as a member of the swarm. This variant is for a node that was built with a
+   * list of members, and is called after the leader has admitted the node.
+   */
   synchronized void settle(AddressSelection named, Joining.Result admitted) {
     requireNoMember();
     try {

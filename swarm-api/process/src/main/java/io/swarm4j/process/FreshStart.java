@@ -60,8 +60,9 @@ final class FreshStart {
   }
 
   /**
-   * Returns whether the process has finished resetting its signal handling. Before that, a signal
-   * that is sent to the process may be ignored.
+   * Returns whether the process has got past the {@code env} or {@code perl} prefix of its command,
+   * which restores the default signal handling. Until then, the process may ignore a signal that is
+   * sent to it.
    */
   synchronized boolean isOver(long pid) {
     List<String> known = reset;

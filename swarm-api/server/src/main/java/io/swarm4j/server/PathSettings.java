@@ -19,9 +19,10 @@ final class PathSettings {
   private PathSettings() {}
 
   /**
-   * Checks whether the comment or the quotes in a path setting are part of an existing file name.
-   * Up to version 0.2.0, a node used all text after the equals sign as the path, so such a file may
-   * be in use.
+   * Checks whether a path setting might refer to a different file than it did in earlier versions.
+   * Up to version 0.2.0, a node used all text after the equals sign as the path, including quotes
+   * and a trailing comment. The setting is ambiguous if a file exists whose name includes that
+   * extra text, because the file may be in use.
    *
    * @param written all text after the equals sign
    * @param value that text without its comment and quotes

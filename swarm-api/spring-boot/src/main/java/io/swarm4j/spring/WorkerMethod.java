@@ -183,8 +183,9 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   }
 
   /**
-   * Fails if the bean's proxy cannot delegate to this method. If the bean has not been created yet,
-   * the check happens when the method is invoked.
+   * Throws an exception if the bean is wrapped in a Spring proxy through which the annotated method
+   * cannot be called. If the bean has not been created yet, the check is deferred until the method
+   * is invoked.
    */
   void checkProxy() {
     if (beans.containsSingleton(bean)) {

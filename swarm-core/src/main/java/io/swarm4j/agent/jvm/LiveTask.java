@@ -41,14 +41,14 @@ import org.slf4j.LoggerFactory;
  * One execution of a Java image, and the implementation of {@link JvmTask} that its code receives.
  * This class owns the task's threads, resources, ports, standard streams and outcome.
  *
- * <p>The outcome is decided once, by whichever happens first. The code returns or throws an
- * exception, it calls {@link #exit}, or the task is killed. A {@link Teardown} then runs on a
- * worker thread of the runtime, and the task has ended when the teardown is complete.
+ * <p>The outcome is decided by the first of these events: the code returns, the code throws an
+ * exception, the code calls {@link #exit}, or the task is killed. A {@link Teardown} then runs on a
+ * worker thread of the runtime. The task has ended when the teardown is complete.
  *
  * <p>The task's threads and the runtime call this class concurrently, so its mutable state is
- * guarded by one lock. Java cannot kill a thread, so a kill is cooperative. It closes the task's
- * resources, interrupts its threads, and makes {@link #stopping} and {@link #awaitStop} throw an
- * {@link ExitSignal}.
+ * guarded by one lock. Java cannot kill a thread, so a kill is cooperative. A kill closes the
+ * task's resources, interrupts its threads, and makes {@link #stopping} and {@link #awaitStop}
+ * throw an {@link ExitSignal}.
  */
 final class LiveTask implements JvmTask {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTask.class);

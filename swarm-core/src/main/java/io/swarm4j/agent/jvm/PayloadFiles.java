@@ -51,10 +51,10 @@ final class PayloadFiles {
   }
 
   /**
-   * Replaces the files that have the same kind and target as the given files, and keeps all other
-   * files.
+   * Installs new versions of some of the task's secrets and configs. Each given file replaces the
+   * existing file that has the same kind and target path. All other files are kept.
    *
-   * @return the change hooks, which the caller must run
+   * @return the callbacks that were registered with {@link #onChange}, which the caller must run
    */
   synchronized List<Runnable> replace(List<TaskFile> news) {
     List<TaskFile> all = new ArrayList<>(news);

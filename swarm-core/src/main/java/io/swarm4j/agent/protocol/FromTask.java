@@ -99,8 +99,8 @@ public sealed interface FromTask {
   }
 
   /**
-   * Returns the flow-control credit that a log line consumes, in the bytes that {@link
-   * ToTask.Credit} grants.
+   * Returns the number of bytes of flow-control credit that sending a log line consumes. The
+   * receiver grants this credit with {@link ToTask.Credit}.
    */
   static int cost(LogLine line) {
     return line.bytes().length + LINE_COST;

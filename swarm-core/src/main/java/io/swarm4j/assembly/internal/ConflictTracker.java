@@ -46,9 +46,10 @@ final class ConflictTracker {
   private static final String DELETED_SCOPES = "/scopes";
 
   /**
-   * The maximum number of groups of related objects whose changes are tracked. A group is a stack,
-   * or the users of a secret or config. Above this number all groups are dropped, because entries
-   * are not removed when their objects are deleted and the map would grow without bound.
+   * The maximum number of groups for which the latest change is tracked. A group consists of the
+   * objects of one stack, or of all services in one scope that use secrets or configs. The entry of
+   * a group remains when its objects are deleted, so the map would grow without bound. It is
+   * therefore cleared when it exceeds this size.
    */
   private static final int MAX_GROUPS = 10_000;
 

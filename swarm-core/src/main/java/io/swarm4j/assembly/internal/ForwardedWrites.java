@@ -144,12 +144,12 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Applies an application's transaction if everything that it has read (its premises) is
-   * unchanged, and returns whether it was applied.
+   * Applies an application's transaction if everything that the transaction has read is unchanged,
+   * and returns whether it was applied. Each element of {@code premises} describes one of these
+   * reads.
    *
-   * <p>The transaction cannot be applied twice, because it also writes a receipt, which records
-   * that its request id was applied. Its scopes need no separate check, because they are among the
-   * premises.
+   * <p>The transaction cannot be applied twice, because it also stores a record of its request id.
+   * The scopes that it uses need no separate check, because they are included in {@code premises}.
    */
   private boolean applyTransaction(StoreTransaction tx, Write request, List<Premise> premises) {
     if (!Premise.hold(premises, tx)) {

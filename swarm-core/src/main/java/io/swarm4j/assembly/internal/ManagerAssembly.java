@@ -134,10 +134,11 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Creates the {@link Forwarder} through which this manager submits requests.
+   * Creates the {@link Forwarder} through which this manager submits requests to the leader.
    *
    * @param link the transport to the leader
-   * @param barrier completes once this manager has every change that was confirmed before the call
+   * @param barrier supplies a read barrier. Each stage that it returns completes once this manager
+   *     has applied all changes that were confirmed before the stage was requested
    * @param chance a source of random request ids that do not collide with the ids of other managers
    */
   public Forwarder forwardOver(

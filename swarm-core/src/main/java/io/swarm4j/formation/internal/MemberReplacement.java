@@ -214,8 +214,9 @@ public final class MemberReplacement {
   }
 
   /**
-   * Checks whether a node's agent has ever registered. The members of a swarm that is still forming
-   * have not registered yet, and are listed as down although they are running.
+   * Checks whether a node's agent has ever registered with the leader. While a swarm is still
+   * forming, its members are listed as down only because they have not registered yet. This check
+   * distinguishes them from members that have failed.
    */
   private static boolean hasReported(Node node) {
     return !node.description().equals(NodeDescription.UNKNOWN.withHostname(node.hostname()));

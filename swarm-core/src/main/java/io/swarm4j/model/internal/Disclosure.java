@@ -82,8 +82,8 @@ public final class Disclosure {
           "Volume.name",
           "Volume.hostname",
           "Quota",
-          // The following fields may be shown in events, because the swarm itself writes their
-          // text.
+          // The following fields appear in events. They are safe to show, because Swarm4J generates
+          // their text.
           "TaskStatus.message",
           "UpdateStatus.message",
           "NodeDescription.hostname",

@@ -23,8 +23,8 @@ public final class TaskEnds {
   }
 
   /**
-   * Returns whether the task was shut down or failed because of its node, for example because the
-   * node restarted or left the swarm.
+   * Returns whether the task ended because its node was lost, for example when the node restarted
+   * or left the swarm. The task's state may be {@code SHUTDOWN} or {@code FAILED}.
    */
   public static boolean isWithItsNode(Task task) {
     return (task.state() == TaskState.SHUTDOWN || task.state() == TaskState.FAILED)

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Parses one action of a {@link Template}, which is the text inside a pair of double braces. */
 final class TemplateActionReader {
   /**
-   * The maximum number of functions and parentheses in one action, and of arguments of each
-   * function. The limit keeps the syntax tree small.
+   * The maximum number of function calls and parentheses in one template action. The same limit
+   * applies to the number of arguments of each function. The limit keeps the syntax tree small.
    */
   private static final int MAX_NESTED = 100;
 

@@ -54,8 +54,11 @@ abstract class Component {
   }
 
   /**
-   * Converts the record component's value to a form that older nodes at the given feature level can
-   * read. See {@link ValueCodec#atLevel}.
+   * Converts the record component's value to a form that older nodes can read. See {@link
+   * ValueCodec#atLevel}.
+   *
+   * @param known a previous value that these nodes can already read, or null
+   * @param level the feature level that the older nodes support
    */
   @Nullable Object atLevel(@Nullable Object value, @Nullable Object known, int level) {
     return value;

@@ -3,11 +3,12 @@ package io.swarm4j.store.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class of the codecs for lists, sets and maps. The encoding is the number of elements
- * plus one, followed by the elements.
+ * The base class of the codecs for lists, sets and maps. A collection is encoded as a count,
+ * followed by the elements. The count is the number of elements plus one, because zero stands for
+ * null.
  *
- * <p>A record component that is an empty collection is omitted, because that is the most common
- * value. A count of zero encodes null.
+ * <p>If a component of a record is an empty collection, the component is not written at all. Empty
+ * is the most common value.
  */
 abstract class ContainerCodec extends ValueCodec {
 

@@ -117,11 +117,12 @@ final class SegmentReader {
   }
 
   /**
-   * Throws {@link DamageException} unless an interrupted write explains the data that starts at
-   * {@code from}.
+   * Checks that the unreadable data at offset {@code from} could be the result of an interrupted
+   * write, and throws {@link DamageException} otherwise.
    *
-   * @param isOld whether an end marker that the write should have overwritten is still present,
-   *     which proves that a sector of the write did not reach the disk
+   * @param isOld whether the segment's previous end marker is still present. A complete write would
+   *     have overwritten the marker, so its presence proves that part of the write did not reach
+   *     the disk
    */
   private void requireInterruptedWrite(int from, boolean isOld) {
     boolean explained = isOld;

@@ -37,8 +37,8 @@ public final class Chronicle {
   private static final int FULL = 4096;
 
   /**
-   * The minimum size of a full batch of commits, however small the history's size limit is. The
-   * unit is the space that one task update takes.
+   * The lower bound for the size at which a batch of commits counts as full. That size shrinks with
+   * the history's size limit, but never below this value. One task update has a size of 1.
    */
   private static final int LEAST = 64;
 
@@ -189,8 +189,8 @@ public final class Chronicle {
   }
 
   /**
-   * Packs (encodes compactly) all completed batches of commits now, so that later commits do not
-   * have to. May be called on any thread.
+   * Encodes all full batches of recent commits in their compact form. Calling this method in the
+   * background saves later commits from doing that work. May be called on any thread.
    */
   public void packBatches() {
     batches.forEach(FullBatch::pack);

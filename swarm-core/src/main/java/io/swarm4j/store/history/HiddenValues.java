@@ -22,10 +22,11 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes sensitive values from service specs before they enter the stored history. These are the
- * values of environment variables, job parameters, options of volume and log drivers, and registry
- * logins. They may be passwords, which must not outlive the service. The placeholders that replace
- * them still show in which spec version a value changed.
+ * Replaces sensitive values in service specs with placeholders before the specs enter the stored
+ * history. This covers the values of environment variables, job parameters, options of volume and
+ * log drivers, and registry logins. These values may be passwords, which must not remain stored
+ * after the service is removed. The placeholders still show in which version of the spec a value
+ * changed.
  */
 final class HiddenValues {
   /** The placeholder for a value that is unchanged in the next version of the spec. */

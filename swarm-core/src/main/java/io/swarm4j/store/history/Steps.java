@@ -77,7 +77,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     return steps;
   }
 
-  /** Builds a {@link Steps} from a sequence of commits. */
+  /**
+   * Encodes a sequence of commits as one {@link Steps} record, the compact form in which the
+   * history stores them.
+   */
   static final class Writer {
     private final Packed heads = new Packed();
     private final Group<TaskUndo.Created> created = new Group<>(new TaskUndo.Created(), 0);

@@ -28,8 +28,8 @@ public interface Undo {
     @Nullable StoreObject get(Id id);
 
     /**
-     * Sets the object to its value before the change. A null value means that the object did not
-     * exist.
+     * Restores an object to the value that it had before the change that is being undone. A null
+     * value means that the object did not exist then.
      */
     void put(Id id, @Nullable StoreObject before);
   }

@@ -37,9 +37,9 @@ public final class Epochs {
   private static final long SKIP_WITHOUT_CLOCK = 5_000_000_000L;
 
   /**
-   * The start of 2026 in microseconds since 1970, from which job run numbers are counted after a
-   * restore. No version of Swarm4J is older, so a revision that a restore derives from the clock is
-   * higher.
+   * The start of 2026, in microseconds since 1970. After a restore, the numbers of job runs
+   * continue from the number of seconds since this instant. Every version of Swarm4J was released
+   * after this instant, so the time of a restore is always later.
    */
   private static final long ORIGIN_OF_RUNS = 1_767_225_600_000_000L;
 

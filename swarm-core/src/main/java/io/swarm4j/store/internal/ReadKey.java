@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Describes one query of the state, so that the query can be repeated on another state to detect a
  * conflict.
  *
- * @param scope the scope (tenant) to which the reader was confined; null if it saw all scopes
- * @param kind the name of a {@link StoredKind}, or the kind of the queried records; empty if the
- *     query has no kind
- * @param name the name that was looked up; empty if the query has no name
- * @param id the object, owner, service or node that the query refers to; null if there is none
+ * @param scope the only scope that the reader could see, or null if it could see all scopes
+ * @param kind the type of object that was queried, as the name of a {@link StoredKind}. For a query
+ *     of an application's records, it is the kind of those records. It is empty if the query does
+ *     not select by type
+ * @param name the name that was looked up, or an empty string if the query has no name
+ * @param id the object, owner, service or node that the query refers to, or null if there is none
  */
 @SinceLevel(5)
 public record ReadKey(

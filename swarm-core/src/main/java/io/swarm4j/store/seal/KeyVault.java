@@ -218,9 +218,11 @@ public final class KeyVault {
   }
 
   /**
-   * Writes the vault to disk. An unlocked vault's key-encryption key is written before the data
-   * keys. A locked vault's key file is deleted last, which is safe because a leftover key file
-   * decrypts nothing.
+   * Writes the vault to disk. The data keys are stored encrypted with a key-encryption key.
+   *
+   * <p>If the vault is unlocked, the key-encryption key is written to its own file, before the data
+   * keys. If the vault is locked, that file is deleted after the data keys have been written. A
+   * crash in between is harmless, because the leftover file no longer decrypts anything.
    */
   private void save() {
     Path key = directory.resolve(KEY_OF_KEYS);

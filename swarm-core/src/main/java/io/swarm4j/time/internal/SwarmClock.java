@@ -46,8 +46,9 @@ public final class SwarmClock implements Loop {
   private static final Duration SETBACK_DELAY = Duration.ofSeconds(10);
 
   /**
-   * The maximum lag at which the first reading of a remote clock is attributed to a slow connection
-   * setup, rather than to a wrong clock.
+   * How far the first reading of another manager's clock may be behind the current time without
+   * indicating a wrong clock. A smaller difference is assumed to be the delay of a slow connection
+   * setup.
    */
   private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
@@ -232,9 +233,11 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * Returns the median of the clocks. Of two middle values, the later is chosen only if it alone
-   * matches the previous swarm time. Otherwise the earlier is chosen, so that nothing scheduled
-   * happens too early.
+   * Returns the median of the managers' clocks, which becomes the swarm's time.
+   *
+   * <p>An even number of clocks has two middle values. The earlier value is normally chosen, so
+   * that nothing scheduled happens too early. The later value is chosen only if it agrees with the
+   * swarm's previous time and the earlier value does not.
    */
   private static Instant median(List<Instant> votes, @Nullable RemoteClock before) {
     Collections.sort(votes);

@@ -76,8 +76,9 @@ final class TaskBook {
     for (Task task : latest) {
       Task now = tx.task(task.id());
       if (now == null || !Holdings.isHolder(now)) {
-        // Releases the addresses here, because the task got them and terminated within one
-        // transaction, so no change will report them.
+        // Releases the task's addresses now. The task got them and terminated within one
+        // transaction, so the allocator will never receive a change that shows the task holding
+        // them.
         release(task);
       }
     }

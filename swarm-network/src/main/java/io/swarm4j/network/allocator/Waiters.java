@@ -62,11 +62,13 @@ final class Waiters {
   }
 
   /**
-   * Retries the allocations that wait for a resource of which some has become free.
+   * Retries the waiting allocations for each resource that has been released since the last retry.
    *
-   * @param full returns true when the transaction is full and the retries must stop
-   * @param attempt retries one allocation, and returns the remaining shortage, or null on success
-   * @return whether all due retries were made
+   * @param full returns true when the transaction has no room for more changes, so that the retries
+   *     must stop
+   * @param attempt retries one allocation. It returns null on success, and otherwise the resource
+   *     that is still lacking
+   * @return false if the retries stopped early because the transaction was full
    */
   boolean retry(BooleanSupplier full, Function<Id, @Nullable Shortage> attempt) {
     while (!freed.isEmpty()) {

@@ -241,10 +241,11 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Returns an unused node address for a swarm whose ingress network lies in the loopback network.
+   * Returns an unused loopback address for a new node. This applies only to a swarm whose ingress
+   * network uses loopback addresses.
    *
-   * @return the address, or an empty string if the ingress network lies elsewhere or all node
-   *     addresses are in use
+   * @return the address, or an empty string if the ingress network uses other addresses or all
+   *     addresses for nodes are in use
    */
   public static String freeNodeAddress(State state) {
     Network ingress = NetworkLookup.ingress(state);

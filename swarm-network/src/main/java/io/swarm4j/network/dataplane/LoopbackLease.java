@@ -56,11 +56,12 @@ public final class LoopbackLease implements AutoCloseable {
   }
 
   /**
-   * Leases the first free loopback block.
+   * Leases the first free block of loopback addresses. Block number x is the range {@code
+   * 127.x.0.0/16}.
    *
    * @param start the block number at which the search starts, from 64 to 127. After 127 the search
-   *     continues at 64. Swarms that start at different numbers keep their addresses across
-   *     restarts
+   *     continues at 64. If each swarm on a machine uses a different start number, each gets the
+   *     same block again after a restart
    * @throws io.swarm4j.model.InvalidSpecException if {@code start} is out of range
    * @throws UnavailableException if all blocks are in use, or the platform does not support these
    *     addresses

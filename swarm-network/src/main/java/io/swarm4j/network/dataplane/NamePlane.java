@@ -55,8 +55,8 @@ final class NamePlane implements AutoCloseable {
   private final Set<InetSocketAddress> refused = new HashSet<>();
 
   /**
-   * The owners of all addresses. This is null until the DNS server starts, and is kept up to date
-   * from then on.
+   * Maps each address in the swarm to the task or service that has it. This field is null until the
+   * DNS server starts, and the map is kept up to date from then on.
    */
   private @Nullable AddressHolders holders;
 

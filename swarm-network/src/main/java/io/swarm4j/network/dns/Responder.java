@@ -31,14 +31,11 @@ final class Responder {
   enum Fallback {
     /** The host's upstream servers, unless all of the client's networks are internal. */
     UPSTREAMS,
-    /**
-     * The client's own DNS servers, to which the client falls back when this server refuses the
-     * query.
-     */
+    /** This server refuses the query, so that the client falls back to its own DNS servers. */
     OWN_SERVERS,
     /**
-     * The Docker Engine's resolver in the client's container, to which this server forwards the
-     * query.
+     * This server forwards the query to the Docker Engine's resolver, which runs in the client's
+     * container.
      */
     OWN_RESOLVER
   }

@@ -101,8 +101,9 @@ final class ServiceFrontends {
   }
 
   /**
-   * Returns the backends with their weights if canary tasks are among them, omitting the backends
-   * that get no share of the traffic. Otherwise returns the backends unchanged.
+   * Returns the backends with load-balancing weights that split the traffic between the canary
+   * tasks and the other tasks. Backends that get no traffic are omitted. If no backend is a canary
+   * task, returns the backends unchanged.
    */
   private List<Backend> weighted(List<Backend> backends) {
     if (service.canarySlots().isEmpty()) {

@@ -53,9 +53,9 @@ public final class SubnetAllocator {
   }
 
   /**
-   * Replaces the foreign routes with the host subnets that the nodes report, and the IPv4 addresses
-   * of the reporting nodes. If no node reports a subnet, the routes that were passed to the
-   * constructor apply.
+   * Updates the address ranges that new subnets must avoid because the hosts use them. These ranges
+   * are the host subnets that the nodes report, and the IPv4 addresses of the reporting nodes. If
+   * no node reports a subnet, the ranges that were passed to the constructor apply.
    */
   public void avoidHosts(Iterable<Node> nodes) {
     Map<Subnet, String> found = new LinkedHashMap<>();

@@ -160,8 +160,9 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * Returns the unsent bytes of the shared read buffer in a buffer that the caller owns. The caller
-   * must pass that buffer to {@link #release} afterwards.
+   * Returns a buffer with the bytes that were read but not sent yet, so that the caller can send
+   * them later. These bytes are in the read buffer, which all connections of this loop share. The
+   * caller owns the returned buffer, and must pass it to {@link #release} afterwards.
    */
   ByteBuf keepScratch() {
     ByteBuf rest = Objects.requireNonNull(scratch);

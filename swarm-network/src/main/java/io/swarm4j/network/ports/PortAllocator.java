@@ -244,8 +244,8 @@ public final class PortAllocator {
               && old.target() == port.target()
               && old.name().equals(port.name());
       if (same && wanted.stream().noneMatch(other -> PortKey.of(other).equals(PortKey.of(old)))) {
-        // Removes the match, so that a second port with the same settings does not get the same
-        // number.
+        // Removes the old port from the candidates, so that a second requested port with the same
+        // settings does not get the same published number.
         former.remove(old);
         return old.published();
       }

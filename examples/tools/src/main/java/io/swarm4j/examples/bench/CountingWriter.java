@@ -7,12 +7,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
- * Repeatedly increments a counter and checks every answer for lost or duplicated writes. It
- * switches to the next manager whenever a request fails.
+ * Repeatedly increments a counter, and checks every response for lost or duplicated writes. The
+ * writer switches to the next manager whenever a request fails.
  *
- * <p>This is the counter's only writer. Each answer must therefore exceed the previous one by one,
- * plus at most the number of increments in between whose outcome is unknown. A lower value means a
- * lost write, and a higher value a duplicated one.
+ * <p>This is the counter's only writer, so each response should be one higher than the previous
+ * response. A failed request may or may not have been applied. Each failure in between therefore
+ * allows the value to be one higher still. A value below this range means a lost write, and a value
+ * above it means a duplicated write.
  */
 final class CountingWriter implements Runnable {
   private static final int TIMEOUT_SECONDS = 60;

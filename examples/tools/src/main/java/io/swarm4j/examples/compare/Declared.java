@@ -49,7 +49,11 @@ final class Declared {
     return fields.stream().anyMatch(each -> name.equals(each) || name.startsWith(each + "."));
   }
 
-  /** Returns whether a difference in a field is documented for a service that has no tasks. */
+  /**
+   * Returns whether Docker and Swarm4J may report these different values for a service that has no
+   * tasks. The only such documented difference is that Swarm4J reports a completed update, while
+   * Docker reports no update status.
+   */
   boolean coversWithoutTasks(Field field, String dockers, String ours) {
     return field.path().startsWith("UpdateStatus.")
         && dockers.isEmpty()
@@ -71,7 +75,8 @@ final class Declared {
   }
 
   /**
-   * Returns whether two command outputs are equal or differ only in a documented way. Case is
+   * Returns whether a CLI command printed equivalent output against Docker and against Swarm4J. The
+   * outputs are equivalent if they are equal, or differ only as the manual documents. Case is
    * ignored, because capitalization varies between Docker versions.
    */
   boolean agree(Step step, String dockers, String ours) {

@@ -137,8 +137,8 @@ final class Flags {
           "--subnet 10.77.4.0/24 --ip-range 10.77.4.128/25");
 
   /**
-   * The compose file keys, with alternative values, from which the services of random stack files
-   * are built.
+   * The compose file entries from which the services of random stack files are built. In {@code
+   * <a|b>}, one of the alternatives is chosen at random.
    */
   static final List<String> STACK =
       List.of(

@@ -18,12 +18,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects random faults into a {@link MemberCluster}, one at a time. After each fault, all work
- * must be running again and be evenly distributed.
+ * Injects random faults into a {@link MemberCluster}, one at a time. After each fault, the
+ * application's singleton and all its shards must be running again, and be evenly distributed over
+ * the members.
  *
- * <p>The object owns the cluster and, if it may create one, a private network. The calling thread
- * injects the faults. The seed determines the choice of faults, but the processes run in real time,
- * so a run cannot be reproduced exactly.
+ * <p>This object owns the cluster. It also owns a private network for partitions, if the process
+ * has the privileges to create one. The calling thread injects the faults. The seed determines the
+ * choice of faults, but the processes run in real time, so a run cannot be reproduced exactly.
  */
 final class ClusterRun implements AutoCloseable {
   private static final Duration CLOCK_STEP = Duration.ofSeconds(10);

@@ -42,8 +42,9 @@ final class FencedResource {
   private record Pause(String member, Instant from, Instant to) {}
 
   /**
-   * Records a write, pause or scheduled run from one line of a {@link MemberProgram}'s output.
-   * Other lines are ignored.
+   * Parses one line of a {@link MemberProgram}'s output, and records the event that the line
+   * reports. The event is a write to this resource, a pause of the process, or a run of the
+   * scheduled job. Other lines are ignored.
    */
   synchronized void handle(String member, String line) {
     String[] words = line.split(" ");

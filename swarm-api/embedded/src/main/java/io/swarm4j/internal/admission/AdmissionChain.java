@@ -137,8 +137,8 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * Runs a request from a node through admission. The caller's identity is taken from the current
-   * thread.
+   * Runs a request that arrived at this node, and checks it with the validation rules, the
+   * admission hooks and the quotas. The caller's identity is taken from the current thread.
    */
   public <T, R> CompletionStage<R> submit(Function<Transaction, T> request, Runner<T, R> runner) {
     return submit(RequestContext.capture(time), request, runner);

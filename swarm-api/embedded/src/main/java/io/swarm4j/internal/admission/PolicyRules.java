@@ -91,8 +91,9 @@ record PolicyRules(ScopePolicy policy) {
   }
 
   /**
-   * Surrounds a placement constraint with spaces, which marks it as added by the scope's policy
-   * rather than by the user. Clients send specs back verbatim, so the spaces survive an update.
+   * Surrounds a placement constraint with spaces. The spaces mark the constraint as added by the
+   * tenant's policy rather than by the user. The mark survives a service update, because clients
+   * send the text of existing constraints back unchanged.
    */
   private static Constraint marked(Constraint constraint) {
     return Constraint.parse(" " + constraint + " ");

@@ -26,9 +26,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that a request makes to one object, in the form in which admission hooks review it. A
- * proposal contains no generated ids or timestamps, so running the request again yields an equal
- * proposal.
+ * A change that a request wants to make to one object, which the admission hooks review. The
+ * request runs again after the review. A proposal contains no generated ids or timestamps, so the
+ * second run yields an equal proposal.
  *
  * @param before the current spec, or null for a new object
  * @param after the requested spec, or null if the object is being removed

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Revalidates on the leader a change that a follower computed from an older state.
  *
- * <p>The changed object itself is known to be unmodified in the newer state. This class repeats the
- * checks that depend on other objects, such as names, ports, references and quotas, so that
- * unrelated writes do not force the follower to run the request again. The class is stateless and
- * runs within the leader's transaction.
+ * <p>The caller has already checked that the object to be changed is the same in both states. This
+ * class repeats the checks that depend on other objects, such as names, ports, references and
+ * quotas. The follower therefore need not run the request again just because of unrelated writes.
+ * The class is stateless and runs within the leader's transaction.
  */
 public final class Readmission {
   private Readmission() {}

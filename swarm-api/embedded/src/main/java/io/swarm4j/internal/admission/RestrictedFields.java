@@ -499,9 +499,10 @@ final class RestrictedFields {
   }
 
   /**
-   * Returns whether an affinity refers to a service with the same owner. In a named scope this is
-   * always true, because names resolve within the scope. In the default scope, both services must
-   * belong to the same stack.
+   * Returns whether an affinity names a service that has the same owner as the service that is
+   * being checked. In a tenant's scope this is always true, because the name can refer only to a
+   * service of that tenant. In the default scope, the affinity must name the service itself or a
+   * service of the same stack.
    */
   private boolean isAboutOwn(Affinity rule) {
     ServiceSpec own = (ServiceSpec) spec;

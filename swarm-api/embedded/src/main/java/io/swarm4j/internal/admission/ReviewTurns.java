@@ -18,8 +18,8 @@ final class ReviewTurns {
   private final Executor executor;
 
   /**
-   * One future for each queued request, in order of arrival. The first belongs to the request that
-   * is currently allowed to run.
+   * One future for each queued request, in order of arrival. A future completes when its request
+   * may run. Only the request at the head of the queue is running.
    */
   private final ArrayDeque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
 

@@ -194,8 +194,9 @@ final class TaskCopies {
   }
 
   /**
-   * Returns the runs of a job that can still get tasks. These are the active runs and the latest
-   * run of a global job, which also starts tasks on nodes that join after it has finished.
+   * Returns the runs of a job for which tasks may still be created. These include all active runs.
+   * For a global job, they also include the latest run even if it has finished, because that run
+   * starts a task on every node that joins later.
    */
   private static List<JobRun> runsWithTasks(Service service) {
     JobStatus job = service.job();

@@ -45,8 +45,8 @@ import java.util.TreeMap;
  */
 final class TemplateSizes {
   /**
-   * The maximum template output that a node allows, in bytes: 20 Mi characters of up to three bytes
-   * each.
+   * The maximum size of a template's output, in bytes. A node allows 20 * 2^20 characters, and each
+   * character takes up to three bytes.
    */
   private static final long MAX_OUTPUT = 60L << 20;
 

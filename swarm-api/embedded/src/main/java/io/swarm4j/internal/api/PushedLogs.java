@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A push subscription to task logs: calls a receiver that may block on a worker thread, with
- * bounded prefetch.
+ * Delivers the lines of a log subscription to a {@link LogReceiver}. The receiver is called on a
+ * worker thread, so it may block. Only a limited amount of log data is fetched ahead of the
+ * receiver.
  */
 final class PushedLogs implements LogReceiver, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PushedLogs.class);

@@ -41,12 +41,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the operations of the linearizability checker into calls of the public API.
+ * Runs the operations of the linearizability checker against the swarm's public API.
  *
- * <p>Each register of the checker is represented by a swarm object: a record, a pair of records, a
- * service label, a node label, a stack or a scope's quota. This tests the API's real read and write
- * paths, but limits the registers to a few small values. The class keeps no mutable state and is
- * thread-safe.
+ * <p>The checker reads and writes abstract registers. This class stores the value of each register
+ * in the swarm, as a record, a pair of records, a service label, a node label, a stack or a scope's
+ * quota. This tests the API's real read and write paths, but limits the registers to a few small
+ * values. The class keeps no mutable state and is thread-safe.
  */
 public final class Registers implements RegisterClient {
   private static final String LABEL = "register";

@@ -91,8 +91,8 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
 
   @Override
   public Swarm open(ScopeId id) {
-    // A stale view suffices, because each call of the scope's API checks that the scope still
-    // exists.
+    // Looks for the scope in this node's copy of the state first, which may be out of date. That is
+    // safe, because the returned Swarm checks on every call that the scope still exists.
     Scope known = host.known().scope(id);
     Scope scope = known == null ? host.view().scope(id) : known;
     if (scope == null || scope.isRemoved()) {

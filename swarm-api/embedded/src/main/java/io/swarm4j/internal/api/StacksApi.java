@@ -75,8 +75,13 @@ public record StacksApi(Host host) implements Stacks {
   }
 
   /**
-   * Validates the readable part of an invalid compose file against the swarm's state, and returns
-   * {@code refused} with any additional faults. The user thus sees all faults at once.
+   * Looks for further errors in a compose file that has already been rejected, so that the user
+   * sees all errors at once. The services that could be read are validated against the swarm's
+   * state.
+   *
+   * @param rest the part of the compose file that could be read
+   * @param refused the exception with the errors that were found so far
+   * @return {@code refused}, extended with any further errors
    */
   private ComposeException withFaults(Stack rest, ComposeException refused) {
     List<ServiceSpec> together = new ArrayList<>(rest.services());

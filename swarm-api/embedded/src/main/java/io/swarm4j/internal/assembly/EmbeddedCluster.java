@@ -334,8 +334,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Returns the connection counts that a node should report. All nodes share one load balancer, so
-   * a node reports open connections only for its own tasks.
+   * Takes the connection counts from the load balancer, for a node to include in its usage report.
+   * All nodes of an embedded swarm share one load balancer. The result has the newly accepted
+   * connections of all tasks, but the open connections of only this node's tasks.
    */
   private List<Sample> takeConnections(NodeId node, boolean all) {
     List<Sample> taken = new ArrayList<>();

@@ -45,8 +45,8 @@ public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFac
   }
 
   /**
-   * Returns the added runtimes of a factory that {@link #of} has combined, or an empty list for any
-   * other factory.
+   * Returns the factories that were passed to {@link #of} as {@code added} when {@code factory} was
+   * created. Returns an empty list if {@code factory} does not combine several runtimes.
    */
   public static List<RuntimeFactory> added(RuntimeFactory factory) {
     return factory instanceof NodeRuntimes all

@@ -36,8 +36,9 @@ final class PreviousRun implements AutoCloseable {
   private final Set<String> started = ConcurrentHashMap.newKeySet();
 
   /**
-   * Checks for the marker file of a crashed run, and creates the marker for this run. Must be
-   * called after the swarm has locked its data directory.
+   * Detects whether the previous run crashed, and creates a marker file for this run. A normal
+   * close deletes the marker, so an existing marker indicates a crash. Must be called after the
+   * swarm has locked its data directory.
    *
    * @param directory the data directory, or null if the swarm has none
    */

@@ -79,7 +79,8 @@ public final class ServiceProblems {
   private void slot(SlotKey slot, Duration steady) {
     List<Task> tasks = view.tasksIn(service.id(), slot);
     if (service.spec().mode().isJob() && service.spec().effectiveJob().runsAtOnce()) {
-      // Ignore the tasks of earlier runs.
+      // Ignores the tasks of the job's earlier runs. This job runs once for each version of its
+      // spec.
       tasks.removeIf(task -> task.specVersion() != service.specVersion());
     }
     tasks.sort(Comparator.comparingLong(Task::generation));

@@ -87,9 +87,11 @@ public record Tally(
   }
 
   /**
-   * Returns a copy of these task counts that also counts the slots whose last task completed or
-   * failed. If a slot was restarted after a crash, the copy also has a later {@code steadyAt}, the
-   * time from which the service counts as stable.
+   * Returns a copy of this tally that also counts the tasks that have completed or failed and will
+   * not be restarted. Only the newest task of each slot is counted.
+   *
+   * <p>This method may also postpone {@code steadyAt}, which is the time from which the service
+   * counts as stable. A task that replaces a crashed task must run for longer before it counts.
    */
   private Tally withEnded(View view, Service service, Duration steady) {
     int done = 0;

@@ -25,8 +25,9 @@ final class LocalTasks {
   private final Map<TaskId, LocalTask> live = new ConcurrentHashMap<>();
 
   /**
-   * The task that last had each address. Entries outlive their tasks, because peers keep calling a
-   * task that was lost with its node.
+   * Maps each address to the task that had it most recently. An entry remains after its task has
+   * ended. When a task is lost with its node, other tasks keep connecting to its address, which
+   * must still be attributed to that task.
    */
   private final Map<Ip, LocalTask> byAddress = new ConcurrentHashMap<>();
 
@@ -102,8 +103,9 @@ final class LocalTasks {
   }
 
   /**
-   * Returns the callback that sets whether a task's files are erased when the task ends, or null if
-   * the task's runtime cannot erase them.
+   * Returns the callback with which a test simulates the loss of a task's disk. Passing true makes
+   * the runtime erase the task's files when the task ends. Returns null if the task's runtime
+   * cannot erase them.
    */
   @Nullable Consumer<Boolean> disk(LocalTask task) {
     return disks.get(task.id());

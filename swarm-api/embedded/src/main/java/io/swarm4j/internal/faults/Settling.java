@@ -22,8 +22,11 @@ record Settling(Rules rules, LocalTasks tasks, NodePower power, List<String> man
   private static final Duration LIMIT = Duration.ofSeconds(15);
 
   /**
-   * Waits until the nodes whose host names match are ready and have reported the loss of all tasks
-   * that no longer exist on them.
+   * Waits until the managers' state of the selected nodes is up to date. Each node must be ready,
+   * and no task that has disappeared from the node may still be listed as running. Nodes that
+   * cannot report to the managers are skipped.
+   *
+   * @param names selects the nodes by host name
    */
   void awaitNodes(Predicate<String> names) {
     await(

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the on-disk log of a swarm's only manager, so that the manager loses leadership while an
- * injected fault has stopped or frozen it. Thread-safe.
+ * Wraps the on-disk log of a swarm that has only one manager, so that injected faults affect that
+ * manager. While a fault has stopped or frozen the manager, this wrapper takes away its leadership.
+ * This class is thread-safe.
  */
 final class SoleLog implements Log, Log.Replica {
   private final Log log;

@@ -252,10 +252,12 @@ final class TaskRelays implements BackendRelays {
     }
 
     /**
-     * Returns the address of the relay through which a task must reach a destination, or null if no
-     * fault can apply to that destination.
+     * Returns the address of the relay through which a task must connect to a destination. The
+     * relay applies the injected network faults. Returns null if no fault can affect traffic to
+     * that destination.
      *
-     * @param use the kind of reusable port, or null for a single TCP connection
+     * @param use the kind of traffic, if the relay's port is to be reused for further traffic to
+     *     this destination. It is null if the relay is needed for only one TCP connection
      */
     private @Nullable InetSocketAddress relayFor(
         TaskId id, InetSocketAddress destination, @Nullable Use use) throws IOException {

@@ -85,8 +85,9 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Returns whether this process started the machine's data plane when it became leader, and is
-   * still running it.
+   * Returns whether this process currently runs the data plane that carries the traffic of all
+   * nodes on this machine. A manager starts that data plane when it becomes the leader, and may
+   * keep running it after it has lost leadership.
    */
   public boolean isCarrying() {
     return !closed && plane.running() != null;

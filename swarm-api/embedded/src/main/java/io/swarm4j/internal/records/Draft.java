@@ -68,10 +68,11 @@ final class Draft {
   private volatile boolean ended;
 
   /**
-   * Starts a draft on a snapshot of the newest state that this process has.
+   * Creates an empty draft, which collects the reads and writes of an application's transaction.
+   * The reads see a snapshot of the newest state that this process has.
    *
-   * @param seed the seed for the ids of new objects, so that reads within the transaction see the
-   *     ids that the commit assigns
+   * @param seed the seed for the ids of new objects. The commit uses the same seed, so the objects
+   *     keep the ids that they had in the draft
    */
   Draft(Host host, RequestContext context, long seed) {
     this.host = host;

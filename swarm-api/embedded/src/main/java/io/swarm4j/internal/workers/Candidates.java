@@ -14,15 +14,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the declarations of one declared worker (a singleton, shard or job that the application
- * defines in code) from all nodes, and chooses the declaration to run.
+ * Chooses which definition of a background worker to run when the nodes disagree. A worker is a
+ * singleton, shard or job that the application declares in code. Each node reports its own
+ * declaration of the worker.
  *
  * <p>The declaration with the highest version wins. Among equal versions, the declaration that
- * appeared in the swarm last wins. The worker's service stores the order of first appearance in a
- * label, so a restarted node with an old declaration is recognized as old.
+ * appeared in the swarm last wins. A label on the worker's service stores the order in which the
+ * declarations first appeared. A node that restarts with an old declaration therefore does not make
+ * that declaration the newest.
  *
- * <p>An older declaration is used when no node has a newer one any more, which is a downgrade, and
- * for as long as no node can run the newer ones.
+ * <p>An older declaration is used in two cases. Either no node has a newer one any more, as after a
+ * downgrade, or no node can currently run the newer ones.
  */
 final class Candidates {
   private static final int MAX_REMEMBERED = 16;

@@ -119,7 +119,11 @@ public final class Endpoint implements AutoCloseable {
     return routes;
   }
 
-  /** Starts watching the swarm, if the node is already in one. */
+  /**
+   * Starts watching the swarm without waiting for the first request, if the node is already in a
+   * swarm. The watches record events for {@code /events}, and release the addresses of standalone
+   * containers that no longer exist.
+   */
   public void prepare() {
     events.prepare();
     if (access.engine() != null) {

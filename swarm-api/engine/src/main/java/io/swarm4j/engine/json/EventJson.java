@@ -161,8 +161,8 @@ public record EventJson(
   }
 
   /**
-   * Adds an attribute unless its value is empty, as the old update state is for a service's first
-   * update.
+   * Adds an attribute unless its value is empty. For example, a service's first update has an empty
+   * previous update state.
    */
   private static void putText(Map<String, String> target, String name, String value) {
     if (!value.isEmpty()) {

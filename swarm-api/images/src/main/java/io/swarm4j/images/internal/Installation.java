@@ -26,8 +26,9 @@ final class Installation {
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   /**
-   * The environment variable that lists the image's variables that the locally installed substitute
-   * ignores. The list is printed in the first lines of the task's log.
+   * The name of an environment variable that lists the variables which have no effect on the task.
+   * These variables configure the container image, but the task runs a locally installed program
+   * instead. The list is printed in the first lines of the task's log.
    */
   static final String IGNORED = "STAND_IN_IGNORED";
 

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.Properties;
 
 /**
- * The first process of a Kafka task: writes the configuration, formats the storage and runs the
- * broker, or runs one of Kafka's tools. Beside {@link KafkaSettings} and {@link LocalForwarder}, it
- * needs only the JDK.
+ * The main class of a Kafka task. It writes the configuration, formats the storage and runs the
+ * broker. Alternatively, it runs one of Kafka's tools. This class depends only on the JDK, {@link
+ * KafkaSettings} and {@link LocalForwarder}.
  */
 public final class KafkaEntrypoint {
   /** The system property that contains the line that the broker's task prints first. */

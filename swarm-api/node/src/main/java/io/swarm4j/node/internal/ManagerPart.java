@@ -642,8 +642,8 @@ public final class ManagerPart implements AutoCloseable {
       if (address != null) {
         calls.ledBy(address);
       }
-      // Checks the autolock setting here too, because installing a Raft snapshot changes the state
-      // without a commit, but is followed by this callback.
+      // Applies the current autolock setting, which a Raft snapshot may have changed. Installing a
+      // snapshot produces no commit notification, but it always triggers this callback.
       autolock.follow();
       early.poll();
     }

@@ -444,9 +444,9 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Makes the node's data plane follow the manager's replica once the replica has caught up. Until
-   * then the manager replays old states from its log, and following these states would remove
-   * networks that running containers use.
+   * Starts configuring the node's data plane from the local manager's copy of the state, once that
+   * copy has caught up with the leader. Until then, the manager replays old states from its log.
+   * Applying those states would remove networks that running containers use.
    */
   private void followOnceCaughtUp(ManagerPart part) {
     part.caughtUp()

@@ -74,10 +74,11 @@ final class TaskNetwork {
   }
 
   /**
-   * Registers the program's addresses just before the program starts.
+   * Registers the task's addresses, so that the other tasks of this runtime can find the task by
+   * address. Called just before the task's program starts.
    *
-   * @param java whether the program runs with the Java agent, so that injected faults affect its
-   *     outgoing connections
+   * @param java whether the program runs with the Java agent. Injected network faults then also
+   *     affect the program's outgoing connections
    */
   void open(boolean java) {
     if (isIsolated()) {
@@ -312,8 +313,10 @@ final class TaskNetwork {
   }
 
   /**
-   * Returns the address of the task that has just connected from the given port of the machine, or
-   * null if the connection did not come from a task.
+   * Returns the swarm address of the task that has just opened a connection, or null if the
+   * connection did not come from a task.
+   *
+   * @param machinePort the connection's real source port on this machine
    */
   @Nullable Ip caller(int machinePort) {
     Ip direct = callers.remove(machinePort);

@@ -33,8 +33,9 @@ final class ConnectedTasks {
   }
 
   /**
-   * Announces that a task is about to be added to a container's namespace, so that {@link #await}
-   * also waits for that task. May be called from any thread.
+   * Records that the network of a task is about to be set up in a container's namespace. A
+   * standalone container has one task for each of its networks, and {@link #await} waits for all
+   * tasks that were recorded for the container. May be called from any thread.
    */
   void expect(TaskId task, NetworkNamespace namespace) {
     expected.put(task, namespace);

@@ -164,8 +164,11 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
   }
 
   /**
-   * Adds the changes that make {@code own} the node's only rules in a chain that belongs to another
-   * program. The rules are inserted after the first {@code after} rules of that program.
+   * Appends to {@code changes} the iptables commands that place this node's rules in a chain that
+   * another program owns. The commands delete the node's existing rules from the chain and insert
+   * the rules in {@code own}.
+   *
+   * @param after the number of the other program's rules that must come before the node's rules
    */
   private void place(String chain, List<String> own, int after, List<String> changes) {
     List<String> wanted = new ArrayList<>(others(chain));

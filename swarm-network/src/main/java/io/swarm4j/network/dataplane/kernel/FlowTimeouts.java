@@ -46,8 +46,10 @@ final class FlowTimeouts {
   }
 
   /**
-   * Raises the timeout for half-closed connections in a task's namespace, where virtual addresses
-   * are translated. A value that the task's spec has changed from the default is kept.
+   * Raises the connection tracking timeout for half-closed TCP connections in a task's network
+   * namespace. That namespace translates virtual addresses, and could not translate a reply that
+   * arrives after the timeout. The timeout is left unchanged if the task's spec has set it to a
+   * value other than the kernel's default.
    */
   static void inTask(NamespaceTools task) {
     String script = "[ \"$(cat $0)\" != 60 ] || echo " + HALF_CLOSED + " > $0; true";

@@ -22,8 +22,9 @@ final class ForeignPorts {
   private final Supplier<HostListeners> host;
 
   /**
-   * The published ports, without their targets, that a host program uses on 127.0.0.1. They are
-   * open on all other addresses.
+   * The published ports on which another program of the host listens at 127.0.0.1. The swarm leaves
+   * that address to the program, and publishes these ports on all other addresses. The elements are
+   * stored without their lists of backends.
    */
   private final Set<PublishedPort> heldAtLocalhost = new HashSet<>();
 
@@ -39,10 +40,11 @@ final class ForeignPorts {
   }
 
   /**
-   * Returns the configuration without the published ports on which host programs listen. The host's
-   * sockets are only read if the configuration opens a new port.
+   * Returns {@code wanted} without the published ports that other programs on the host already
+   * listen on. The host's listening sockets are read only if {@code wanted} publishes a port that
+   * {@code present} does not.
    *
-   * @param present the configuration that is currently applied; null if there is none
+   * @param present the configuration that is currently applied, or null if there is none
    */
   KernelConfig spare(KernelConfig wanted, @Nullable KernelConfig present) {
     ListDifference<PublishedPort> ports =

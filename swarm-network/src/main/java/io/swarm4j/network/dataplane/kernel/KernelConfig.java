@@ -166,7 +166,7 @@ public record KernelConfig(
       List<Ip> callers,
       Map<NetworkNamespace, Ip> links) {
 
-    /** The settings for a node that runs no tasks of named scopes. */
+    /** The empty settings, for a node that runs no tenant's tasks and so has nothing to isolate. */
     public static final Isolation NONE =
         new Isolation(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
 

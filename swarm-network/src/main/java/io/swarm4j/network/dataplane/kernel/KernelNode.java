@@ -370,13 +370,13 @@ public final class KernelNode {
   }
 
   /**
-   * Prepares a container that is starting, so that its first DNS queries wait until {@link #joined}
-   * has configured its namespace. This method blocks.
+   * Makes the first DNS queries of a starting container wait until {@link #joined} has configured
+   * the container's network namespace. This method blocks.
    *
-   * @param asksEngine whether the container's queries must be redirected because it is not
-   *     configured to use this node's DNS server
-   * @return false if the task's network is not set up yet, or the namespace is not yet the
-   *     container's own or no longer exists
+   * @param asksEngine whether the container is configured to use another DNS server, so that its
+   *     queries must be redirected to this node's server
+   * @return true on success. The result is false if the task's network is not set up yet, if {@code
+   *     namespace} is still the host's namespace, or if it no longer exists
    */
   public boolean starting(TaskId task, NetworkNamespace namespace, boolean asksEngine) {
     Task known = view.task(task);
@@ -410,12 +410,12 @@ public final class KernelNode {
   }
 
   /**
-   * Configures the namespace of a container that was connected to the task's network after its
-   * creation, and that may have further tasks for other networks. Use this method instead of {@link
-   * #started} for such a container.
+   * Configures the network namespace of a container that was connected to the task's network after
+   * the container was created. Use this method instead of {@link #started} for such a container.
+   * The container may have several tasks, one for each network that it is connected to.
    *
-   * @param server the current or former address of this node to which the Docker Engine forwards
-   *     the container's DNS queries; null if there is none
+   * @param server the address to which the Docker Engine forwards the container's DNS queries, or
+   *     null if there is none. It is a current or former address of this node
    * @return a stage that completes once the container can resolve and reach services
    */
   public CompletionStage<Void> joined(

@@ -347,8 +347,9 @@ record NatTable(
   }
 
   /**
-   * Formats the number of a load-balancing slot as nft lists a packet priority, which is the field
-   * that carries that number. The values start at 1, because nft lists 0 as {@code none}.
+   * Formats a load-balancing slot number as a packet priority, in the notation that nft prints. The
+   * rules use the packet's priority field to carry the slot that they have chosen. The number is
+   * increased by 1, because nft prints priority 0 as {@code none}.
    */
   private static String priority(int slot) {
     return "0:" + Integer.toHexString(slot + 1);

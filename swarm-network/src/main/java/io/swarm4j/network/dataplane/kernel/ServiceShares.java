@@ -114,8 +114,8 @@ final class ServiceShares {
   }
 
   /**
-   * Returns the virtual addresses on the given networks. Repeated calls return the same list object
-   * until any service changes.
+   * Returns the virtual addresses of the services on the given networks. The result is cached, so
+   * calls with the same networks return the identical list until a service changes.
    */
   List<VirtualService> virtual(Set<NetworkId> networks) {
     return virtual.computeIfAbsent(networks, this::find);

@@ -113,9 +113,10 @@ final class StaleFlows {
   }
 
   /**
-   * Returns the nft commands that record which endpoints were removed and which UDP ports are newly
-   * served between two versions of the host's NAT table. The rules use these records to detect
-   * stale UDP flows.
+   * Returns the nft commands that record two kinds of change between two versions of the host's NAT
+   * table. The commands record each endpoint that was removed from a published UDP port, and each
+   * such port that got its first endpoint. The nftables rules use these records to detect UDP flows
+   * that no longer lead to a task.
    */
   static List<String> changesInHost(NatTable before, NatTable after) {
     Set<String> old = udpPorts(before);
@@ -139,12 +140,13 @@ final class StaleFlows {
   }
 
   /**
-   * Returns the nft commands that update the set of removed (frontend, endpoint) pairs, by which
-   * stale flows are detected. Pairs that are only in {@code before} are added to the set, and pairs
-   * that are only in {@code after} are deleted from it.
+   * Returns the nft commands that update the set of removed endpoints, which the nftables rules use
+   * to detect stale flows. Each element pairs an endpoint with the virtual address or published
+   * port that it served. Pairs that are only in {@code before} are added to the set. Pairs that are
+   * only in {@code after} are deleted from the set.
    *
-   * @param mayBeBack tests whether a new pair may have existed recently, and so may still be in the
-   *     set
+   * @param mayBeBack tests whether a new pair may also have existed recently. Only such a pair can
+   *     be in the set
    */
   private static List<String> changes(
       Family family, Set<String> before, Set<String> after, Predicate<String> mayBeBack) {

@@ -30,8 +30,9 @@ public final class CommitNotifier implements AutoCloseable {
   public static final String PARAMETER = "swarm4j.commits";
 
   /**
-   * Delay between a commit and the early heartbeat. Under load, the next entry carries the commit
-   * index before this delay expires.
+   * How long the leader waits after a commit before it sends an extra heartbeat with the new commit
+   * index. Under load, the next log entry delivers the commit index within this time, so no extra
+   * heartbeat is needed.
    */
   private static final Duration DELAY = Duration.ofMillis(5);
 

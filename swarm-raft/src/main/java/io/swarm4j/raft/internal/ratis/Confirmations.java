@@ -15,12 +15,14 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks when one follower last confirmed the leader's leadership. It wraps the leader state that
- * the follower's appender uses, and records the creation time of the latest request that the
- * follower answered in the leader's own term.
+ * Tracks when one follower last confirmed that it accepts the leader. A confirmation is a response
+ * in the leader's own term, and its time is the time at which the leader created the request. To
+ * see the requests and responses, this class wraps the {@link LeaderState} that Ratis's log
+ * appender for the follower uses.
  *
- * <p>Ratis keeps a similar timestamp, but also counts rejections from followers that have another
- * leader, so leases cannot rely on it. This class is thread-safe, and is called on Ratis's threads.
+ * <p>Ratis keeps a similar timestamp, but leases cannot rely on it. Ratis also updates its
+ * timestamp when a follower rejects a request because it has another leader. This class is
+ * thread-safe, and is called on Ratis's threads.
  */
 final class Confirmations implements LeaderState {
   /**

@@ -120,8 +120,8 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
       return;
     }
     if (next != null) {
-      // Cancels the pending check, so that only one runs. A leader has several streams, which all
-      // close at the same time.
+      // Cancels the pending check, so that only one is scheduled. Each closed stream from the
+      // leader triggers a check, and the leader's streams all close at the same time.
       next.cancel();
     }
     try {

@@ -32,9 +32,9 @@ public final class MemberWatch implements AutoCloseable {
     void closedInGroup();
 
     /**
-     * Called when Ratis has closed a member that is not in its own Raft configuration, and has
-     * released its files. This happens to a joining member if the leader becomes unresponsive just
-     * before adding it.
+     * Called when Ratis has shut down this member while the member was not part of the Raft group's
+     * configuration. Ratis has already released the member's files. This happens to a joining
+     * member if the leader becomes unresponsive just before it adds the member.
      */
     void closedOutsideGroup();
   }

@@ -55,8 +55,9 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
   }
 
   /**
-   * Builds a ReadIndex request for a peer. The request must be fully valid, because the peer may
-   * have become the leader without this member knowing it.
+   * Builds the ReadIndex request that probes the connection to a peer. A follower does not process
+   * the request, but it must still be fully valid. The peer may have become the leader without this
+   * member knowing it.
    */
   private ReadIndexRequestProto question(RaftPeerId peer) {
     RaftRpcRequestProto toPeer =

@@ -159,8 +159,9 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Runs a command of the node's runtime in a placeholder task, which holds the swarm addresses of
-   * a standalone container. Waits for the command to exit, and returns its standard output.
+   * Runs a command in a placeholder task, waits for the command to exit, and returns its standard
+   * output. A placeholder task reserves the swarm addresses of a standalone container. The node's
+   * runtime itself carries out the task's commands.
    */
   byte[] run(TaskId task, byte[] input, String... command) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -75,7 +75,7 @@ public record Authenticator(
         try {
           return credential(head) == null ? outlet.of(head) : null;
         } catch (ApiException unknown) {
-          return null; // Handle the request locally, which produces the error response.
+          return null; // Skips the proxy, so that this server reports the error.
         }
       }
 

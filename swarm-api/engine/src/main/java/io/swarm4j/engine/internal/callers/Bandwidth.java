@@ -112,7 +112,10 @@ final class Bandwidth {
     return unsent.get() > (unsentOfAll.get() > MAX_UNSENT ? 0 : MAX_UNSENT / 2);
   }
 
-  /** Counts bytes as unsent, and returns an idempotent action that releases them. */
+  /**
+   * Adds {@code bytes} to the counts of response bytes that are buffered but not sent yet. Returns
+   * an action that subtracts them again. Running the action more than once has no further effect.
+   */
   private Runnable hold(long bytes) {
     unsent.addAndGet(bytes);
     unsentOfAll.addAndGet(bytes);

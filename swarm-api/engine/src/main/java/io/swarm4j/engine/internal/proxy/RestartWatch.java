@@ -38,7 +38,11 @@ final class RestartWatch implements AutoCloseable {
     this.threads = threads;
   }
 
-  /** Returns a stage that completes the next time the engine may have been restarted. */
+  /**
+   * Returns a stage that completes at the next sign that the container engine may have restarted.
+   * On a Unix socket, the sign is that the engine closes an idle connection. Over TCP, a restart is
+   * simply assumed after a fixed interval.
+   */
   synchronized CompletionStage<?> next() {
     if (next.isDone() && !closed) {
       CompletableFuture<Boolean> restart = new CompletableFuture<>();

@@ -120,7 +120,8 @@ public final class ContainerRoutes {
     filters.get("publish").forEach(ports -> PortFilter.parse("publish", ports));
     filters.get("expose").forEach(ports -> PortFilter.parse("expose", ports));
     if (access.seat().isLeaderless() && (filters.has("node") || filters.has("scope"))) {
-      // Wait for a leader or fail, because this node's own tasks would be an incomplete result.
+      // Waits for a leader, and fails if none appears. Without a leader, this node knows only its
+      // own tasks, but these filters also cover the tasks of other nodes.
       access.member().view();
     }
     TaskContainers containers = TaskContainers.of(access);

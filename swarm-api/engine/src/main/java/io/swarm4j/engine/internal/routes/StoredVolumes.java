@@ -77,9 +77,11 @@ final class StoredVolumes {
   }
 
   /**
-   * Removes a volume from the swarm's state. Nothing is done for a volume on this node that the
-   * state does not contain, either because deleting its data has already released it, or because
-   * the swarm's feature level does not store volumes yet.
+   * Removes a volume from the swarm's state.
+   *
+   * <p>Does nothing if the volume is on this node and the state has no entry for it. Deleting the
+   * volume's data may already have removed the entry. A swarm at an older feature level does not
+   * store volumes at all.
    */
   CompletionStage<?> release(@Nullable Volume volume) {
     return swarm == null

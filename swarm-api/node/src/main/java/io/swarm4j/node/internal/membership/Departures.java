@@ -34,8 +34,9 @@ public final class Departures {
   private Departures() {}
 
   /**
-   * Marks a leaving node as down and as a worker, so that its tasks are replaced at once instead of
-   * after a heartbeat timeout. A node that has never opened a session is deleted instead.
+   * Marks a node that is leaving the swarm as down, so that its tasks are replaced at once instead
+   * of after a heartbeat timeout. If the node is a manager, it is also demoted to a worker. A node
+   * that has never connected to the leader is deleted instead.
    */
   public static long markDown(Transaction tx, NodeId id, LeaveRequest request) {
     Node node = tx.node(id);

@@ -54,8 +54,8 @@ public final class PeerSearch {
       BooleanSupplier leaderless) {
     this.client = client;
     this.known = known;
-    // Keep the initial addresses, because a state that is loaded from a snapshot may contain older
-    // addresses.
+    // Copies the manager addresses that are known at startup. Loading a snapshot may later replace
+    // the known addresses with older ones, and the search must still try these.
     this.remembered = known.all();
     this.group = group;
     this.own = own;

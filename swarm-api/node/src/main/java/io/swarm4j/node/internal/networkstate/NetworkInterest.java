@@ -83,8 +83,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   }
 
   /**
-   * Returns whether the node runs its own data plane. That is not the case in a user-space swarm on
-   * a single machine, where the leader's process carries all traffic.
+   * Returns whether the node runs its own data plane. If all nodes are processes on one machine and
+   * use the user-space data plane, they do not. The leader's process then carries the traffic of
+   * all nodes.
    */
   private static boolean hasDataPlane(Node node, State state) {
     return node.description().relay() != null || AddressPlan.overlays(state).isEmpty();

@@ -56,8 +56,8 @@ public final class NetworkStatePublisher {
   private final Set<Id> changed = new LinkedHashSet<>();
 
   /**
-   * The nodes that may need a different part of the network state (their {@link NetworkInterest})
-   * since the last update was sent.
+   * The nodes whose {@link NetworkInterest} may have changed since the last update was sent. A
+   * node's interest determines which part of the network state it receives.
    */
   private final Set<NodeId> touched = new LinkedHashSet<>();
 

@@ -38,8 +38,9 @@ final class Publication {
   }
 
   /**
-   * Returns the topics (subscription keys, usually network ids) of the changed objects. Only worker
-   * nodes that subscribe to one of these topics can be affected by this update.
+   * Returns the topics of the objects that this update changes. A topic is a key to which worker
+   * nodes subscribe, usually a network id. The update can affect only the nodes that subscribe to
+   * one of these topics.
    */
   Set<NetworkId> audience() {
     return updates.topics();

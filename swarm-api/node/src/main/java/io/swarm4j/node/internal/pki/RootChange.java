@@ -82,8 +82,9 @@ public final class RootChange implements Reconciler {
   }
 
   /**
-   * Returns the cluster with its feature level raised, if necessary, so that all managers can sign
-   * with the key of the new root.
+   * Returns the cluster with a feature level that supports the new root certificate authority. A
+   * root with an RSA key needs a higher level than a root with an EC key, because all managers must
+   * be able to sign with the key.
    *
    * @throws ConflictException if some nodes do not support the required feature level
    */

@@ -390,7 +390,8 @@ public final class NodeProtocol {
   /**
    * The response to a {@link DrainRequest}, which says whether the node is now drained.
    *
-   * @param forItsStop whether the node drained itself, so that the drain ends when the node returns
+   * @param forItsStop whether the node requested the drain for its own shutdown. Such a drain is
+   *     undone when the node restarts, unlike an operator's drain
    * @param staying the node's tasks that no other node could ever run
    */
   public record Drained(boolean drained, boolean forItsStop, List<TaskId> staying) {

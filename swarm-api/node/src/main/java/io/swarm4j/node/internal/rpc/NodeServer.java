@@ -42,8 +42,8 @@ public final class NodeServer implements AutoCloseable {
   private static final long HANDSHAKE_SECONDS = 5;
 
   /**
-   * How long a connection may stay open without an active call. Few nodes make calls less often
-   * than this.
+   * The number of seconds after which the server closes a connection that has no active call. Most
+   * nodes make calls more often than this, so their connections stay open.
    */
   private static final long IDLE_SECONDS = 10;
 

@@ -51,11 +51,12 @@ public final class RemoteManagers implements Managers {
   private @Nullable Connection resumed;
 
   /**
-   * Creates a transport that connects through {@code client}.
+   * Creates a transport that connects to the managers through {@code client}.
    *
-   * @param chance the source of randomness for choosing a manager; it belongs to the agent's loop,
-   *     which makes all connections
-   * @param news receives the session messages that are not addressed to the agent, on any thread
+   * @param chance the source of randomness for choosing a manager. It must belong to the agent's
+   *     event loop, because all connections are opened on that loop
+   * @param news receives the messages from the manager that are not meant for the agent, such as
+   *     updates of the network state. It may be called on any thread
    */
   public RemoteManagers(
       ManagerClient client, KnownManagers known, Chance chance, Consumer<FromManager> news) {

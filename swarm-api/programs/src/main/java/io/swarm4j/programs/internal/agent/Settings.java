@@ -39,8 +39,8 @@ public final class Settings {
   static final boolean MAPPED = Boolean.parseBoolean(FIELDS[3]);
 
   /**
-   * Whether fault injection is enabled, in which case the agent requests a route from the node's
-   * JVM for every connection.
+   * Whether fault injection is enabled. If so, the Java agent asks the node's JVM where to connect
+   * before every connection, so that the node can send the connection through a relay.
    */
   static final boolean RELAYED = Boolean.parseBoolean(FIELDS[4]);
 

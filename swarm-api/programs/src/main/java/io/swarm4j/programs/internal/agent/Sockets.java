@@ -94,8 +94,9 @@ public final class Sockets {
   }
 
   /**
-   * Connects a socket from the task's address to the address on this machine at which the
-   * destination really listens.
+   * Connects a socket of the task's program. The destination may be an address within the swarm,
+   * which is translated to the address on this machine at which the destination actually listens.
+   * The connection originates from the task's own address.
    */
   public static int connect(boolean ipv6, FileDescriptor fd, InetAddress address, int port)
       throws IOException {
