@@ -33,8 +33,8 @@ public sealed interface Convergence {
   }
 
   /**
-   * Returns whether an update of the service is on hold and is ready for the decision by {@link
-   * Services#promote} or {@link Services#abort}. Such an outcome is an instance of {@link Paused}.
+   * Returns whether an update of the service is waiting for a user to call {@link Services#promote}
+   * or {@link Services#abort}. If the result is true, this object is an instance of {@link Paused}.
    *
    * @return true if an update is waiting to be promoted or aborted
    */

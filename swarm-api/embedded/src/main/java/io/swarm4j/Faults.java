@@ -178,8 +178,11 @@ public interface Faults {
 
   /**
    * Declares that the native programs of a service only accept connections and never open any, as
-   * is typical of a database. Network faults cannot intercept the outgoing connections of a native
-   * program, so without this declaration a fault is rejected if the program could bypass it.
+   * is typical of a database.
+   *
+   * <p>Swarm4J cannot intercept the connections that a native program opens. It therefore rejects a
+   * network fault that such a connection could bypass. This declaration allows such faults for the
+   * service.
    *
    * @param service the name of the service
    * @throws io.swarm4j.model.InvalidSpecException if the name is that of a node or slot

@@ -253,9 +253,8 @@ public interface Nodes {
    * Removes a worker node from the swarm. If the node runs in this JVM, it is also stopped.
    *
    * @param node the id, host name or unique id prefix of the node
-   * @param force whether to remove the node even if it is ready; with force, the node's fenced
-   *     tasks (tasks that run only while they hold a lease) are also replaced without waiting for
-   *     their leases to expire
+   * @param force whether to remove the node even if it is ready. Tasks of the node that hold a
+   *     lease are then replaced without waiting for the lease to expire
    * @throws io.swarm4j.model.NotFoundException if there is no such node
    * @throws io.swarm4j.model.ConflictException if the node is a manager, or if it is ready and
    *     {@code force} is false
@@ -267,9 +266,8 @@ public interface Nodes {
    * the possible failures.
    *
    * @param node the id, host name or unique id prefix of the node
-   * @param force whether to remove the node even if it is ready; with force, the node's fenced
-   *     tasks (tasks that run only while they hold a lease) are also replaced without waiting for
-   *     their leases to expire
+   * @param force whether to remove the node even if it is ready. Tasks of the node that hold a
+   *     lease are then replaced without waiting for the lease to expire
    * @return a stage that completes when the change is committed
    */
   CompletionStage<Void> removeAsync(String node, boolean force);

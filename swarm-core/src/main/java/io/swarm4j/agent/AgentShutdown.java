@@ -186,7 +186,7 @@ final class AgentShutdown {
     return run.stop(cause.unreported())
         .thenRunAsync(
             () -> {
-              // A task that could not be killed must not be reported as ended.
+              // Reports the task as ended, unless the shutdown has given up on killing it.
               if (!givenUp.contains(run.id())) {
                 report.add(run.id(), run.withExit(cause.end(run.status(), loop.now())));
               }

@@ -60,8 +60,9 @@ final class Backoff {
   }
 
   /**
-   * Cancels the random delay before the next connection attempt. This is used when only this node
-   * reconnects, so there is no rush of other nodes to avoid.
+   * Removes the extra random delay that keeps many nodes from reconnecting at the same moment. This
+   * is used when only this node reconnects. The normal backoff delay still applies to the next
+   * attempt.
    */
   void skipSpread() {
     spread = Duration.ZERO;
@@ -92,7 +93,7 @@ final class Backoff {
     unanswered++;
   }
 
-  /** Returns how long the next registration waits for an answer. */
+  /** Returns how long the node's next attempt to register with the leader waits for a response. */
   Duration limit(NodeTiming timing) {
     return timing.registrationTimeout(unanswered);
   }

@@ -124,9 +124,10 @@ public interface Container {
 
   /**
    * Returns the TCP ports that the agent should probe until the task listens on them. These are the
-   * ports that the image or service declares, or that the task's code has announced. The list is
-   * empty if the task is known to listen on all of them, which is the default. Call this method
-   * after {@link #start} has completed.
+   * ports that the image or the service declares, and the ports that the task's code has reported.
+   * An empty list means that no probing is needed, because the task is known to listen on all its
+   * ports. The default implementation returns an empty list. Call this method after {@link #start}
+   * has completed.
    */
   default List<Integer> awaitedPorts() {
     return List.of();

@@ -52,9 +52,9 @@ final class Fencing {
   private MonotonicTime answered;
 
   /**
-   * The latest time at which the node was in contact with a leader that a majority had confirmed.
-   * The leases of fenced tasks, which must never overlap with their replacements, count from this
-   * time.
+   * The latest time at which this node was in contact with a leader that was known to have the
+   * support of a majority of the managers. If a task must never run at the same time as its
+   * replacement, its lease is measured from this time.
    */
   private MonotonicTime confirmed;
 
@@ -87,9 +87,10 @@ final class Fencing {
    * heartbeat.
    *
    * @param sent the time at which this node sent the acknowledged message
-   * @param unconfirmed how long ago a majority last confirmed the leader, or null if the leader
-   *     does not say. The leader may have been replaced during that time, so the time is deducted
-   *     from the leases of fenced tasks, which must never overlap with their replacements
+   * @param unconfirmed how long ago a majority of the managers last confirmed the leader, or null
+   *     if the leader did not report this. The leader may have been replaced during that time. The
+   *     time is therefore deducted from the lease of any task that must never run at the same time
+   *     as its replacement
    */
   void renew(NodeTiming told, MonotonicTime sent, @Nullable Duration unconfirmed) {
     timing = told;

@@ -31,8 +31,12 @@ final class FileVersions {
   }
 
   /**
-   * Returns the secret and config versions that a task has after the files in {@code news} have
-   * replaced their older versions.
+   * Returns the secret and config versions that a task has after some of its files have been
+   * replaced.
+   *
+   * @param inPlace the versions that the task had before
+   * @param news the new files, each of which replaces any older version of the same secret or
+   *     config
    */
   static List<PayloadVersion> after(List<PayloadVersion> inPlace, List<TaskFile> news) {
     List<PayloadVersion> fresh = TaskFile.versions(news);

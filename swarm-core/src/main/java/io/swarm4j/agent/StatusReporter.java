@@ -115,8 +115,8 @@ final class StatusReporter {
   }
 
   /**
-   * Resends the report in flight if it has been unacknowledged for a whole heartbeat interval. The
-   * report may have been lost, and a duplicate does no harm.
+   * Resends the latest task status report if the leader has not acknowledged it for a whole
+   * heartbeat interval. The report may have been lost, and a duplicate does no harm.
    */
   void repeat() {
     if (unheard != null && unheardForABeat) {

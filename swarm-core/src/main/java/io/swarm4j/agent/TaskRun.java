@@ -35,9 +35,9 @@ final class TaskRun {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRun.class);
 
   /**
-   * The name of the environment variable that holds a task's fencing token, a number that is higher
-   * for each new task of the slot. Only tasks that must never overlap with their replacement
-   * (fenced tasks) have it.
+   * The name of the environment variable that holds a task's fencing token. The token is a number
+   * that is higher for each new task of the same slot. The variable is set only for tasks that must
+   * never run at the same time as their replacement.
    */
   static final String FENCING_TOKEN = "SWARM_FENCING_TOKEN";
 
@@ -136,9 +136,9 @@ final class TaskRun {
   }
 
   /**
-   * Ends a task that a previous run of the node had started, but whose container no longer exists.
-   * The status attributes the end to the node's restart rather than to the task. A task never runs
-   * twice, so the leader replaces it.
+   * Marks a task as ended because its container no longer exists after a restart of the node. The
+   * status names the node's restart as the cause, rather than a failure of the task. The task is
+   * not started again, because a task never runs twice. The leader creates a replacement instead.
    */
   void markLost(Assignment latest) {
     assignment = latest;

@@ -42,9 +42,9 @@ final class FormerTiming {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /**
-   * The number of heartbeat periods for which a node may continue to use the old timeouts after the
-   * swarm's settings have changed. This covers the periods after which the node reacts to missing
-   * responses, their jitter, and one extra period.
+   * The number of heartbeat periods for which a node may keep using the old timeouts after the
+   * swarm's settings have changed. It covers the time that a node needs to notice that the leader
+   * no longer responds, including jitter, plus one extra period.
    */
   private static final int BEATS = 3;
 

@@ -107,9 +107,9 @@ final class Leases {
   }
 
   /**
-   * Starts to track the leases of all assigned fenced tasks (tasks that may run only while they
-   * hold a lease) when this manager becomes the leader. Any of them may be running, so each lease
-   * is measured from now.
+   * Starts to track the leases of existing tasks when this manager becomes the leader. This
+   * concerns all tasks that are assigned to a node and may run only while they hold a lease. Any of
+   * them may be running, so each lease is measured from now.
    */
   void begin(Control control, ControlLoop controlLoop, Transaction tx) {
     writes = controlLoop;

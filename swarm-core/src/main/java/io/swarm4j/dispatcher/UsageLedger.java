@@ -171,8 +171,8 @@ final class UsageLedger implements Reconciler {
           due.add(UsageAccountId.of(task.id()));
         }
       } else if (change.after() instanceof Cluster) {
-        // Retries storing all unstored usage totals, because the cluster may now have the feature
-        // level that this requires.
+        // Retries storing all usage totals that are held only in memory. Storing them requires a
+        // minimum feature level, which this change of the cluster may have enabled.
         due.addAll(unstored.keySet());
       } else if (change.before() instanceof Task task) {
         noteDeleted(tx, task);

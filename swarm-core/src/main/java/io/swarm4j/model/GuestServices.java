@@ -37,12 +37,13 @@ public final class GuestServices {
   private GuestServices() {}
 
   /**
-   * Returns the names by which the Docker Engine knows the standalone container for which a service
-   * is a placeholder. These are the container's name and its short id, which is also its default
-   * host name.
+   * Returns the names of the standalone container that a placeholder service represents. A
+   * placeholder service holds the swarm network addresses of a container that a user created
+   * directly on a Docker Engine. The names are the container's name and its short id. The short id
+   * is also the container's default host name.
    *
    * @param spec the spec of a service
-   * @return the names, or an empty list if the service is no such placeholder
+   * @return the names, or an empty list if the service is not a placeholder
    */
   public static List<String> names(ServiceSpec spec) {
     String id = spec.labels().getOrDefault(CONTAINER_LABEL, "");

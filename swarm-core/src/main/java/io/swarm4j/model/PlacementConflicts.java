@@ -128,8 +128,10 @@ final class PlacementConflicts {
   }
 
   /**
-   * Returns, for each attribute, a required topology limit that would be exceeded if all replicas
-   * ran on nodes with the same value of that attribute.
+   * Finds the required topology limits that allow fewer than {@code replicas} tasks in one place,
+   * such as one zone. The result maps each node attribute to the first such limit on it. The first
+   * of all these limits is also stored under {@link NodeAttribute#NODE}, because tasks on one node
+   * would exceed any of them.
    */
   private static Map<String, TopologyLimit> exceeded(Placement placement, int replicas) {
     Map<String, TopologyLimit> exceeded = new HashMap<>();

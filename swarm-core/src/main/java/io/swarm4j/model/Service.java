@@ -446,8 +446,9 @@ public record Service(
   }
 
   /**
-   * {@return this service as it applies to the tasks of one slot} A canary slot uses the current
-   * spec, and any other slot uses the spec of {@link #stable()}.
+   * {@return a view of this service whose spec is the one that the tasks of the given slot should
+   * run} While a new spec waits for jobs, canaries or approval, only canary slots run it. For any
+   * other slot, the result is {@link #stable()}.
    *
    * @param slot a slot of this service
    */

@@ -103,7 +103,7 @@ public record UpdatePolicy(
      * This is the default.
      */
     REFILL,
-    /** The slot stays empty until the update resumes or the service receives another spec. */
+    /** The task is not replaced until the update resumes or the service receives another spec. */
     HOLD
   }
 

@@ -222,8 +222,10 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   /**
-   * Checks whether the last request changed an object that had already been written in the same
-   * transaction.
+   * Checks whether the request that has just run changed an object that an earlier request in the
+   * same transaction had already written.
+   *
+   * @param before the savepoint that was taken before the request ran
    */
   private static boolean overwrites(StoreTransaction tx, StoreTransaction.Savepoint before) {
     for (Change change : tx.journal().subList(before.journalSize(), tx.size())) {

@@ -91,7 +91,10 @@ public final class JobWrites {
     return Math.max(status.iteration() + 1, isCalled ? Epochs.lowestRunNumber(tx.revision()) : 0);
   }
 
-  /** Returns the first number of a consecutive range of slots that no other run of the job uses. */
+  /**
+   * Finds a range of consecutive slot numbers for a new run of the job, and returns the first
+   * number of the range. No other run of the job uses these slots.
+   */
   private static int freeSlots(Transaction tx, Service service, JobStatus status) {
     if (!(service.spec().mode() instanceof ServiceMode.ReplicatedJob mode)) {
       return 0;

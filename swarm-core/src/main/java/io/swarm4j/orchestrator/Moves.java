@@ -227,8 +227,8 @@ final class Moves {
   }
 
   /**
-   * Checks whether a move of the task may start, which requires that the task has no successor and
-   * is not waiting for a retry.
+   * Checks whether the task may start moving to another node. It may not if a replacement task
+   * already exists, or if the move is waiting to be retried.
    */
   boolean mayBegin(State state, Task task) {
 

@@ -59,9 +59,9 @@ final class NewTasks {
   }
 
   /**
-   * Creates a task that takes over from a running task of the same slot. With the order
-   * start-first, the new task starts alongside the old task. Otherwise it is prepared and waits for
-   * the old task to stop.
+   * Creates a task that replaces the running task {@code last} in the same slot. If {@code
+   * takeover} has the update order start-first, the new task starts while the old task is still
+   * running. Otherwise the new task is prepared, but starts only after the old task has stopped.
    *
    * @param node the node on which the task must run, or null for any node
    */

@@ -157,8 +157,8 @@ public final class OutdatedTasks {
   }
 
   /**
-   * Checks whether two specs belong to the same release, which means that changing from one to the
-   * other replaces no task on any node.
+   * Checks whether two service specs are so similar that updating from one to the other replaces no
+   * task on any node.
    */
   static boolean isOfSameRelease(ServiceSpec old, ServiceSpec now) {
     return old.endpoint().equals(now.endpoint())

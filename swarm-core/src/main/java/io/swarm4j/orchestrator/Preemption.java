@@ -99,8 +99,8 @@ public final class Preemption implements Reconciler {
         tx.tasksOf(service.id()).forEach(task -> consider(tx, task));
       }
     }
-    // Waits for the tasks that are already stopping, because an earlier leader may have preempted
-    // them for the waiting tasks.
+    // Makes the high-priority tasks that lack a node wait for all tasks that are already stopping.
+    // An earlier leader may have preempted those tasks to make room for them.
     if (!waiting.isEmpty()) {
       List<TaskId> ending =
           tx.tasks().stream()

@@ -133,8 +133,9 @@ final class Releases {
   private void runJobs(Transaction tx, Service service, Hold hold) {
     boolean jobsDone = hold.completedJobs().containsAll(service.spec().effectiveUpdate().before());
     if (hold.stage() == Stage.FAILED && jobsDone) {
-      // Stays in the failed stage, because a failed canary needs a user's decision. Only a failed
-      // job is retried, when its spec changes.
+      // Leaves the release in the failed stage. Its jobs have all completed, so a canary task must
+      // have failed, and a user must decide what to do. Only a failed job is retried automatically,
+      // when the job's spec changes.
       return;
     }
     boolean settled =

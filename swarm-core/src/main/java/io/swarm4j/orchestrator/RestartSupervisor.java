@@ -279,10 +279,11 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Creates a task in a slot for a run of a job. The task starts once all stopping tasks of the
-   * slot, including those of earlier runs, have terminated.
+   * Creates a task in a slot. The task starts only after all tasks that are still stopping in the
+   * slot have terminated. For a job, this includes the tasks of earlier runs.
    *
-   * @param iteration the number of the run, or 0 if the service is not a job
+   * @param iteration the number of the job run that the task belongs to, or 0 if the service is not
+   *     a job
    */
   Task fill(Transaction tx, Service service, SlotKey slot, int iteration) {
     List<Task> ending = PendingStarts.endingIn(tx, service.id(), slot);

@@ -365,13 +365,16 @@ final class Rollout {
       }
     }
     if (old.isEmpty() && (begun == null || RolloutProof.isAtWork(begun))) {
-      return; // The slot has been refilled with the new spec, or removed, in the meantime.
+      // The slot needs no update any more, because it has been removed or already runs the new
+      // spec.
+      return;
     }
     if (begun == null && Updater.isOnPausedNode(tx, slot)) {
       return;
     }
     List<Task> serving = old.stream().filter(task -> task.state() == TaskState.RUNNING).toList();
-    // Stops the old tasks that are not running yet, because they are no longer needed.
+    // If an old task is running in the slot, stops the slot's other old tasks. They have not
+    // started running, and are no longer needed.
     if (!serving.isEmpty()) {
       old.stream().filter(task -> !serving.contains(task)).forEach(task -> retire(tx, task));
     }
@@ -528,8 +531,8 @@ final class Rollout {
   }
 
   /**
-   * Schedules a retry for a slot whose new task failed while the old task kept running, if the
-   * restart policy allows another attempt.
+   * Schedules another attempt to update a slot, after its new task has failed and its old task has
+   * kept running. Does nothing if the restart policy allows no further attempt.
    */
   private void tryAgain(SlotKey slot) {
     RestartPolicy restart = spec.task().effectiveRestart();

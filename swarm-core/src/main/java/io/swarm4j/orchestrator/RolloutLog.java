@@ -15,9 +15,10 @@ final class RolloutLog {
   private RolloutLog() {}
 
   /**
-   * Returns a copy of the service whose history shows the roll-out of its current spec as in
-   * progress. An unfinished record is resumed. A completed roll-out gets a new record, which
-   * happens when nodes that were paused are updated later.
+   * Returns a copy of the service in which the roll-out of its current spec is recorded as in
+   * progress. If the service's history has an unfinished roll-out record, that record is resumed.
+   * Otherwise a new record is added. A spec that was already rolled out can get a second record,
+   * when the tasks on formerly paused nodes are updated later.
    */
   static Service begun(Service service, Instant now, boolean rollback, String why) {
     RolloutRecord last = last(service);

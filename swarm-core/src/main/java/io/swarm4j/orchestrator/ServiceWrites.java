@@ -513,8 +513,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns the last spec of the service that is known to work. Changes of the mode and labels that
-   * were made during the failed roll-out, such as scaling, are preserved.
+   * Returns the spec to which the service is rolled back after a failed update. This is the last
+   * spec that is known to work. If the mode or the labels were changed during the failed update,
+   * for example by scaling, the result keeps those changes.
    */
   private static ServiceSpec lastGood(Service service) {
     ServiceSpec good = kept(service, service.previousVersion());

@@ -26,15 +26,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A task with the desired state {@code REMOVE} is deleted as soon as it has terminated. Other
  * finished tasks are deleted, oldest first, when their slot has more than {@code taskHistoryLimit}
- * tasks. If the restart policy limits the attempts, the limit is one more than the number of
- * attempts instead. For a job, the limit applies to each run.
+ * tasks. If the restart policy sets a maximum number of attempts, that number plus one replaces
+ * {@code taskHistoryLimit}. For a job, the limit applies to each run.
  *
- * <p>A removed service is deleted with its last task. Tasks on a node that is down are not awaited
- * unless they are fenced, because a returning node stops all tasks that are not assigned to it.
+ * <p>A removed service is deleted together with its last task. Its tasks on a node that is down are
+ * deleted without waiting for the node, because a returning node stops all tasks that are not
+ * assigned to it. The exception is a task that must never run at the same time as its replacement,
+ * which is kept until it has terminated.
  *
- * <p>Tasks that later decisions depend on are retained. Failures that count as restart attempts
- * outlast tasks that were only moved, a slot that is not refilled keeps its last task, and a job
- * keeps its completed tasks.
+ * <p>Finished tasks are kept if later decisions depend on them. Failed tasks that count as restart
+ * attempts are deleted later than tasks that only moved to another node. A slot that gets no new
+ * task keeps its last task, and a job keeps its completed tasks.
  */
 public final class TaskReaper implements Reconciler {
   private final Set<Slot> dirty = new LinkedHashSet<>();

@@ -433,8 +433,9 @@ public final class Updater implements Reconciler {
   private static void fail(
       Transaction tx, ServiceId id, UpdatePolicy policy, boolean rollback, String cause) {
     Service service = tx.service(id);
-    // Ignores the failure if the service is gone, or if a newer spec that waits for jobs, canaries
-    // or approval has arrived in this transaction.
+    // Ignores the failure of the roll-out if the service no longer exists, or has received a newer
+    // spec in this transaction. Such a spec shows as a hold, because it waits for jobs, canaries or
+    // approval.
     if (service == null || service.hold() != null) {
       return;
     }

@@ -139,8 +139,8 @@ final class DeclaredWorkerInvariants {
   }
 
   /**
-   * Returns the active task of each slot that must have only one, and reports a violation if such a
-   * slot has two. Tasks on machines that are paused or have just resumed are ignored.
+   * Returns the task that is running in each slot, and reports a violation if two tasks are running
+   * in the same slot. Tasks on machines that are paused or have just resumed are ignored.
    *
    * @param except a task to ignore, or null
    */

@@ -35,8 +35,8 @@ final class HeldReleasesAreWhole implements Invariant {
   private final Set<ServiceId> due = new HashSet<>();
 
   /**
-   * The number of the last completed run of each job that only service updates start, as marked by
-   * the label {@link #RELEASES_ONLY}.
+   * The number of the last completed run of each job that has the label {@link #RELEASES_ONLY}.
+   * Such a job runs only as a prerequisite of a service's update.
    */
   private final Map<ServiceId, Integer> completed = new HashMap<>();
 

@@ -59,8 +59,8 @@ final class LeaderRequests {
   }
 
   /**
-   * Fails the result if the manager stops before it responds. A manager without power never
-   * responds, and a real caller would see its connection break.
+   * Fails {@code result} if the manager {@code asked} stops before it responds. A simulated manager
+   * that has lost power never responds, whereas a real caller would see its connection break.
    */
   private void failIfLost(Manager asked, CompletableFuture<?> result) {
     Timer look =

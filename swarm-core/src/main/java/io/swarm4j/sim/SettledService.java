@@ -127,8 +127,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether a task is waiting for a dependency that is not satisfied, and therefore blocks
-   * the roll-out.
+   * Returns whether the roll-out is blocked because one of its tasks is waiting for another service
+   * that it depends on.
    */
   private boolean waitsForAService() {
     return tasks().stream()

@@ -411,9 +411,8 @@ final class SimulatedConsensus {
 
   /**
    * Returns a random duration that the followers need to detect a failed leader. This is one to two
-   * seconds by default. If the swarm has a configured failover time (the time within which work
-   * moves off a lost node), it is one to four election timeouts, which covers the worst case of
-   * Ratis.
+   * seconds by default. If the swarm has a failover time configured, the duration is one to four
+   * election timeouts, which covers the worst case of Ratis.
    */
   private Duration patience() {
     FailoverTiming timing = FailoverTiming.of(settings.get());

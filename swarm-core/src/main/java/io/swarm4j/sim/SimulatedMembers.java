@@ -184,10 +184,10 @@ final class SimulatedMembers {
   }
 
   /**
-   * Restarts a member with a changed secret.
+   * Restarts a simulated member with a different cluster secret.
    *
-   * @param own whether the member gets a secret that the others reject, instead of the common
-   *     secret
+   * @param own true to give the member a secret that the other members reject, or false to give it
+   *     the secret that they use
    */
   void changeSecret(String name, boolean own) {
     named(name).otherSecret = own;

@@ -57,7 +57,8 @@ final class SimulatedRoles {
   }
 
   /**
-   * Starts to bring a machine into its committed role, retrying every second until it has that
+   * Starts to turn a simulated machine into a manager or a worker, to match the role that the
+   * swarm's state gives its node. The attempt is repeated every second until the machine has that
    * role.
    */
   void follow(SimulatedMachine machine) {

@@ -185,7 +185,8 @@ public final class ChangeFeed implements AutoCloseable {
       newest = last;
     }
     if (commit.revision() > newest + 1) {
-      // Restarts the feed, because this manager has skipped revisions by loading a snapshot.
+      // Discards the retained commits, because there is a gap between them and this commit. The gap
+      // arises when this manager catches up by loading a snapshot.
       restart(commit.revision() - 1);
     }
     if (commit.revision() > newest) {

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * An immutable table of the {@link StoredRecord} objects of one state, with an index of the objects
  * that each record owns.
  *
- * @param totals maps a scope name to the number and size of its records, excluding the kinds that
- *     the swarm reserves for itself
- * @param owned maps the id of a record, which may have been deleted, to the ids of the objects that
- *     name it as their owner
+ * @param totals the number and total size of the records in each scope, keyed by scope name.
+ *     Records that the swarm stores for its own use are not counted
+ * @param owned the ids of the objects that each record owns, keyed by the record's id. An entry may
+ *     remain after its record has been deleted
  */
 record RecordTable(
     PersistentMap<RecordId, StoredRecord> byId,

@@ -53,10 +53,10 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
   private long written;
 
   /**
-   * Creates a session that has not started yet.
+   * Creates an exec or attach session that has not started yet.
    *
-   * @param record receives the exit code or the failure before the stage from {@link #exit}
-   *     completes
+   * @param record receives the session's exit code or failure. It is called before the stage that
+   *     {@link #exit} returns completes
    */
   RemoteInteraction(
       ExecStreams local,

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Records where a Raft log ends when a manager shuts down cleanly, together with checksums of the
- * Ratis files that have none. Without this record, a truncated log would look like a log whose last
- * write was interrupted.
+ * Writes and checks a marker file that records where the Raft log ended when a manager shut down
+ * cleanly. Without the marker, a log that was truncated later would look like a log whose last
+ * write was interrupted by a crash. The marker also has checksums of the Ratis files that have no
+ * checksum of their own.
  *
- * <p>The record is valid until the next start. It is stored in the directory that every version
- * empties at startup, so a version that does not know the record cannot leave a stale copy.
+ * <p>The marker is valid only until the next start. It is stored in the {@code tmp} directory,
+ * which every version of Swarm4J empties at startup. Even a version that does not know the marker
+ * therefore cannot leave a stale one behind.
  */
 final class CleanStop {
 

@@ -91,8 +91,9 @@ public final class JvmRaftLogs implements ReplicatedLogs {
   }
 
   /**
-   * Returns whether the directory contains exactly the requested managers, all in the same Raft
-   * group. A manager that was stopped before its first start counts as present, and starts now.
+   * Returns whether the data directory contains the logs of exactly the requested managers, all in
+   * the same Raft group. A manager without a log also counts as present if it was stopped before
+   * its first start had completed. Such a manager is started now.
    */
   private static boolean areThose(
       GroupMigration migration, Map<String, MemberFile> members, List<String> managers) {

@@ -65,8 +65,8 @@ final class KeyRotation {
   }
 
   /**
-   * Records the index of an applied entry if it was encrypted with an old key, so that the key is
-   * retained.
+   * Records the index of an applied log entry if the entry is encrypted with an old key. Old keys
+   * are kept until the last such entry has been removed from the log.
    */
   void applied(ByteBuffer entry, long index) {
     if (Seal.dataKey(entry) < vault.ring().newest()) {

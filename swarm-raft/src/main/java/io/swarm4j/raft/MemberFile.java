@@ -21,14 +21,16 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The {@code member} file, which identifies the owner of a manager's log directory. Each component
- * is stored on its own line.
+ * The {@code member} file, which records the manager to which a log directory belongs. Each
+ * component is stored on its own line.
  *
  * @param id the id of the manager
  * @param group the id of the manager's Raft group
- * @param founders the initial members of the group if this manager is one of them, or otherwise
- *     empty; a founder needs the list if it was stopped before its first entry
- * @param featureLevel the {@link FeatureLevel} that a version must support to read the log
+ * @param founders the initial members of the group, or an empty list if this manager joined later.
+ *     An initial member needs the list to restart if it was stopped before it wrote its first log
+ *     entry
+ * @param featureLevel the {@link FeatureLevel} that a version of Swarm4J must support to read the
+ *     log
  */
 record MemberFile(String id, UUID group, List<String> founders, int featureLevel) {
   private static final String NAME = "member";

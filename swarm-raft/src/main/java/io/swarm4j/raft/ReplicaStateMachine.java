@@ -408,8 +408,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean wholeServer) {
-    // Logs only the removal of this member from its Raft group. A disk failure is reported through
-    // notifyLogFailed instead.
+    // Logs a message only if this manager was removed from its Raft group, and not if the whole
+    // Ratis server is shutting down. A disk failure is reported through notifyLogFailed instead.
     if (!wholeServer) {
       LOG.info("{} is no longer one of the managers that keep the log", getId());
     }

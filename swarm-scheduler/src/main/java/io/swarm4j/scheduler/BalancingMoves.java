@@ -172,8 +172,9 @@ public final class BalancingMoves {
   }
 
   /**
-   * Checks whether moving a task improves the balance. The model must already count the task on
-   * {@code to} instead of {@code from}.
+   * Checks whether moving a task from the node {@code from} to the node {@code to} spreads the
+   * tasks more evenly. The caller must already have applied the move to the scheduler's task
+   * counts.
    */
   private boolean isBetter(TaskGroup group, ServiceId service, int from, int to) {
     List<int[]> branches = new ArrayList<>();

@@ -212,8 +212,9 @@ final class Checks {
   }
 
   /**
-   * Returns the short name of the placement filter or scorer that the given check number
-   * identifies.
+   * Returns the short name of a placement filter or scorer.
+   *
+   * @param check the number that identifies the filter or scorer as the reason for rejecting a node
    */
   String name(int check) {
     if (check < EXTENSIONS) {
@@ -258,9 +259,10 @@ final class Checks {
   }
 
   /**
-   * Returns the reason for waiting to report for a task that can run on only one node, when the
-   * filter with the number {@code check} has rejected that node. A node that no longer exists is
-   * reported as not available.
+   * Returns the reason to report for a task that is tied to one node, after a placement filter has
+   * rejected that node. A node that no longer exists is reported as not available.
+   *
+   * @param check the number of the filter that rejected the node
    */
   Reason.NoSuitableNode refusalOf(int check) {
     Refusals refusals = new Refusals(this);

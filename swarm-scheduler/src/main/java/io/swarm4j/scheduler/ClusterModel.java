@@ -204,8 +204,8 @@ final class ClusterModel {
   private void taskChanged(@Nullable Task before, @Nullable Task after, State state) {
     int now = after == null ? SchedulingState.NONE : SchedulingState.of(after);
     if (before != null && SchedulingState.of(before) == now) {
-      // Skips the common case, in which an assigned task only advances its state, because that does
-      // not affect scheduling.
+      // Ignores a task update that does not affect scheduling. This is the common case, for example
+      // when a task that already has a node starts running.
       return;
     }
     Task task = after != null ? after : before;

@@ -62,7 +62,10 @@ final class FailureLog {
   }
 
   /**
-   * Returns the number of recent failures on a node, or 0 if there are fewer than {@link #MANY}.
+   * Returns the number of recent task failures on a node, for ranking the node. Fewer than {@link
+   * #MANY} failures do not affect the rank, so the result is then 0.
+   *
+   * @param slot the index of the node in the {@link NodeTable}
    */
   int weighing(int slot) {
     int failures = recent.get(slot);

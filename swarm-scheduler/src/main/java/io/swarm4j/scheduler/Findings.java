@@ -25,11 +25,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all filters on nodes for one task group, and describes each rejection with its amounts and a
- * remedy. Unlike scheduling, it does not stop at the first filter that rejects a node.
+ * Explains why nodes cannot run the tasks of one spec version of a service. Each explanation gives
+ * the amounts involved, such as the free memory, and a remedy. Unlike the scheduler, this class
+ * runs all placement filters on a node, instead of stopping at the first one that rejects the node.
  *
- * <p>A swarm can have many similar nodes, so this class caches each finding by its cause, and
- * builds its text only once. An instance serves one explanation and is not thread-safe.
+ * <p>A swarm can have many similar nodes, so the text for each cause is built only once and then
+ * cached. An instance is used for a single report and is not thread-safe.
  */
 final class Findings {
   private static final String NODE_LABELS = "node.labels.";

@@ -71,7 +71,7 @@ final class NodeTable {
 
   final Levels levels = new Levels();
 
-  /** The slots of the nodes whose free CPU or memory has recently changed. */
+  /** The indexes in this table of the nodes whose free CPU or memory has recently changed. */
   final Journal roomChanges = new Journal(ROOM_CHANGES);
 
   /**

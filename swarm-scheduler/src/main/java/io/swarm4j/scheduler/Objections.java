@@ -49,8 +49,8 @@ final class Objections {
   }
 
   /**
-   * Returns the findings in the order in which they were checked. Summaries count only the first
-   * finding.
+   * Returns the reasons why the node cannot run the task, in the order in which the placement
+   * filters were checked. A summary of all nodes counts each node only under its first reason.
    */
   List<Finding> findings() {
     return findings;

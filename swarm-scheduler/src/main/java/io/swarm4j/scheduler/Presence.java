@@ -33,8 +33,8 @@ final class Presence {
   }
 
   /**
-   * Recomputes the service's task count for each value of the node attribute, if any node has
-   * changed. Must be called before a series of queries.
+   * Recounts the service's tasks for each value of the node attribute, such as each zone, if any
+   * node has changed. Call this method before reading the counts.
    */
   void refresh() {
     if (seen == nodes.natureChanges.end()) {

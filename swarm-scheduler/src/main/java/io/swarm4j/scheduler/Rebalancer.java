@@ -76,7 +76,10 @@ public final class Rebalancer implements Reconciler {
     return task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isReady();
   }
 
-  /** Checks whether a task was created by the given rebalancing, and not by an earlier one. */
+  /**
+   * Checks whether a task was created by the given run of the rebalancer to replace a task on
+   * another node. Tasks that an earlier run created do not count.
+   */
   private static boolean isMovedBy(Rebalancing present, Task task) {
     Takeover takeover = task.takeover();
     return takeover != null

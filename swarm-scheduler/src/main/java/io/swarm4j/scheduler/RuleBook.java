@@ -187,9 +187,9 @@ final class RuleBook {
   }
 
   /**
-   * Builds the placement rules for a task group (the tasks of one spec version of a service). They
-   * come from the group's own spec, and from the rules of other services that refer to its service.
-   * Returns null if there are no rules.
+   * Builds the placement rules for the tasks of one spec version of a service. The rules come from
+   * that spec, and from the specs of other services that refer to this service. Returns null if
+   * there are no rules.
    */
   @Nullable Rules rulesFor(TaskGroup group) {
     String name = nameOf(group);
@@ -323,7 +323,8 @@ final class RuleBook {
   }
 
   /**
-   * Returns the services that the given service must run near, directly or through other services.
+   * Returns all services to which the given service has a required affinity. The result is
+   * transitive, so it includes the services to which those services have a required affinity.
    */
   private Set<ServiceUsage> nearBy(ServiceUsage service) {
     Set<ServiceUsage> found = new LinkedHashSet<>();

@@ -92,9 +92,11 @@ final class Rules {
   }
 
   /**
-   * Checks whether a node satisfies all required placement rules that apply to a whole group of
-   * nodes ({@linkplain Rule#isShared shared} rules). The result also holds for all nodes with the
-   * same attribute values.
+   * Checks whether a node satisfies all mandatory placement rules that are {@linkplain
+   * Rule#isShared shared}. Such a rule applies to a whole group of nodes, such as a zone. The
+   * result therefore also holds for all nodes with the same attribute values.
+   *
+   * @param slot the index of the node in the {@link NodeTable}
    */
   boolean allowCell(int slot) {
     return allow(sharedMusts, slot);
@@ -118,8 +120,11 @@ final class Rules {
   }
 
   /**
-   * Returns the total weight of the soft placement rules that a node satisfies, counting only the
-   * rules that apply to a whole group of nodes ({@linkplain Rule#isShared shared} rules).
+   * Returns the total weight of the preferred, non-mandatory placement rules that a node satisfies.
+   * Only {@linkplain Rule#isShared shared} rules are counted. Such a rule applies to a whole group
+   * of nodes, such as a zone.
+   *
+   * @param slot the index of the node in the {@link NodeTable}
    */
   int wishesForCell(int slot) {
     return sum(sharedWishes, slot);

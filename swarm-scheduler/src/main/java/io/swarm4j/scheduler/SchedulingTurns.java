@@ -99,8 +99,8 @@ final class SchedulingTurns {
       return;
     }
     int priority = Preemption.priority(tx, task);
-    // Places waiting tasks of a higher priority before this task, because other tasks may have been
-    // preempted to make room for them.
+    // Postpones this task, and first places the waiting tasks that have a higher priority. Other
+    // tasks may have been preempted for them, and this task must not take the freed capacity.
     if (backlog.hasMoreImportantThan(priority)) {
       backlog.bound.addFirst(id);
       place(backlog.next(), tx);

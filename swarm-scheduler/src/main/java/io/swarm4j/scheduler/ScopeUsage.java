@@ -186,8 +186,9 @@ final class ScopeUsage {
   }
 
   /**
-   * Checks whether a task's slot exists only during an update. This applies to canary tasks, and to
-   * tasks of a global service on a node that the service's placement no longer allows.
+   * Checks whether a task exists only temporarily during an update, in addition to the service's
+   * regular tasks. This applies to canary tasks. It also applies to a task of a global service on a
+   * node that the placement of the service's stable spec does not allow.
    */
   private boolean isExtra(Task task) {
     Service service = accounts.isEmpty() ? null : state.service(task.serviceId());

@@ -155,8 +155,9 @@ final class TaskGroup {
   }
 
   /**
-   * Checks whether the termination of any other task could make room for this group's tasks. Call
-   * {@link ClusterModel#rulesFor} first.
+   * Checks whether this group's waiting tasks might fit on a node after some other task has
+   * terminated, for example because they reserve CPU or memory. Call {@link ClusterModel#rulesFor}
+   * first, because the result depends on the placement rules that it caches in this group.
    */
   boolean needsRoom() {
     return !simple || room != null || (rules != null && rules.inAffinityGroup);

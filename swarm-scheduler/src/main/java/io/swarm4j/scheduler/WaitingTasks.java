@@ -231,9 +231,9 @@ final class WaitingTasks {
   }
 
   /**
-   * Clears the list of candidate nodes. The list may not be empty although placement has just
-   * failed, if a filter gives inconsistent results. A node that remains in the list is evaluated
-   * again only when it changes.
+   * Clears the list of the nodes that pass the placement filters. The list is normally empty after
+   * a placement has failed, but a filter with inconsistent results can leave nodes in it. Such a
+   * node is evaluated again only when the node changes.
    */
   private void forgetOpen() {
     for (int i = 0; i < openCount; i++) {

@@ -98,8 +98,9 @@ final class BackoffRetryQueue {
   }
 
   /**
-   * Returns a message for the node's status that names the oldest overdue call and counts the other
-   * overdue calls. Returns an empty string if no call is overdue.
+   * Returns a message for the node's status if any call to the container engine has been pending
+   * for too long, and otherwise an empty string. The message names the oldest such call, and says
+   * how many others there are.
    */
   String trouble() {
     Instant notable = loop.now().minus(prompt);

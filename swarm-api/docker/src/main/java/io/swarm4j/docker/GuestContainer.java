@@ -225,8 +225,9 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Inspects the standalone container. If it is running, the data plane is set up so that it can
-   * reach services. If it has been removed, the task ends. This method blocks.
+   * Asks the container engine for the state of the standalone container. If the container is
+   * running, its networking is set up so that it can reach services. If the container has been
+   * removed, the placeholder task that holds its addresses ends. This method blocks.
    */
   void poll() {
     poll(false);
@@ -313,8 +314,8 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Returns the address of the node's DNS server if the container was configured with it at
-   * creation, and null otherwise.
+   * Returns the address of this node's DNS server if the container was created with that address as
+   * one of its DNS servers. Returns null otherwise.
    */
   private static @Nullable Ip serverOfNode(InspectContainerResponse container) {
     Map<String, String> labels = container.getConfig().getLabels();

@@ -13,9 +13,9 @@ import java.util.Map;
  */
 abstract class LogFrames extends EngineStream<Frame> {
   /**
-   * The incomplete line of each stream. This map, rather than the stream object, is also the lock
-   * under which lines are delivered, so that a thread that closes the stream does not wait for a
-   * slow reader.
+   * The incomplete last line of standard output and of standard error. This map is also the lock
+   * that is held while lines are delivered. Locking this object instead would make a thread that
+   * closes the log wait for a slow reader.
    */
   private final Map<Stream, LogPieces> unfinished = new EnumMap<>(Stream.class);
 

@@ -38,9 +38,10 @@ final class PodmanLines {
   private @Nullable Instant piece;
 
   /**
-   * Creates a filter that is positioned at the start of a line.
+   * Creates a filter for Podman's log output. The first bytes that it receives must be the start of
+   * a line.
    *
-   * @param next receives the log with a single timestamp for each line
+   * @param next receives the filtered log, in which each line has a single timestamp
    */
   PodmanLines(Consumer<byte[]> next) {
     this.next = next;

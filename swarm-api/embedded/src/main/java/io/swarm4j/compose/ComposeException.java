@@ -79,8 +79,9 @@ public final class ComposeException extends InvalidSpecException {
   }
 
   /**
-   * Returns a copy of this exception whose errors without a file position are {@code more}. This is
-   * used for errors that the swarm found in the {@linkplain #rest valid part} of the file.
+   * Returns a copy of this exception in which {@code more} replaces the errors that have no
+   * position in the file. The swarm uses this method to add the errors that it found in the
+   * {@linkplain #rest valid part} of the file.
    */
   public ComposeException with(List<Fault> more) {
     return new ComposeException(located, more, rest, refused);

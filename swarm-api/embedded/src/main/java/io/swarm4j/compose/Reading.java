@@ -29,8 +29,9 @@ final class Reading {
   private final Map<String, String> variables;
 
   /**
-   * The variables of included files, by {@link Mark#file}. The keys are compared by identity,
-   * because two includes can read the same file with different variables.
+   * The variables to substitute in each included compose file, keyed by the file name in {@link
+   * Mark#file}. The keys are compared by identity, because the same file can be included twice with
+   * different variables.
    */
   private final IdentityHashMap<String, Map<String, String>> included = new IdentityHashMap<>();
 
@@ -295,9 +296,10 @@ final class Reading {
   }
 
   /**
-   * Builds a spec, and records each of its validation errors at the position that {@code origins}
-   * gives for the invalid field.
+   * Builds a spec by calling {@code supplier}. If the spec is invalid, each error is recorded at
+   * the position in the compose file from which the invalid field was read.
    *
+   * @param origins maps the fields of the spec to their positions in the file
    * @return the spec, or null if it is invalid
    */
   <T> @Nullable T build(Origins origins, Supplier<T> supplier) {

@@ -201,7 +201,8 @@ final class YamlMerge {
   private Yaml lists(String path, List<Yaml> base, List<Yaml> over, Yaml first) {
     Function<Yaml, String> identity = identities.getOrDefault(path, YamlMerge::whole);
     Map<String, Yaml> merged = new LinkedHashMap<>();
-    // Keep duplicates within one file, so that the reader can report them.
+    // Gives duplicate items of the same file distinct keys, so that they survive the merge and can
+    // be reported as errors later.
     base.forEach(item -> merged.put(free(merged, identity.apply(item)), item));
     Set<String> before = Set.copyOf(merged.keySet());
     for (Yaml item : over) {

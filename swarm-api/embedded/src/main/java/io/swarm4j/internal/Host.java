@@ -262,8 +262,9 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Submits a request to the leader, for an API call that consists of this single request. Must be
-   * called on the thread on which the user made the call.
+   * Performs an API call that consists of a single request to the leader. This method must be
+   * called on the thread on which the user made the API call, because it captures the caller's
+   * identity from that thread.
    */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return call(context -> submit(context, request));
@@ -393,9 +394,9 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Withdraws the job calls of this process that are still queued, so that the leader does not
-   * start their runs after this API backend has closed. Waits briefly for the leader, and does not
-   * fail if there is none.
+   * Cancels the job runs that this process has requested and that are still queued. Otherwise the
+   * leader would start them after this object has been closed. This method waits briefly for the
+   * leader, and does not fail if there is no leader.
    */
   public void withdrawCalls() {
     CompletableFuture<?>[] withdrawals =

@@ -95,9 +95,9 @@ public final class LabelWarnings {
     if (parts.length < 2 || Nearest.of(parts[0], List.of("swarm4j")).isEmpty()) {
       return Optional.empty();
     }
-    // Suggests the known label that was probably meant. If the prefix only resembles "swarm4j.", as
-    // the container label prefix "io.swarm4j." does, the rest of the name must match a known label
-    // exactly.
+    // Finds the known label that the user probably meant. If the label has the prefix "swarm4j", a
+    // misspelled name is corrected. If its prefix is only similar, such as the "io.swarm4j." of
+    // container labels, the name after the prefix must match a known label exactly.
     Optional<String> meant =
         ours
             ? Nearest.setting(parts[1], KINDS.keySet())

@@ -245,8 +245,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   /**
-   * Returns the backend of the application's {@code Swarm}, which stays the same before and after
-   * the cluster is formed.
+   * Returns the object that implements the application's {@code Swarm} API. It is the same instance
+   * before and after the cluster has formed.
    */
   Host host() {
     return host;

@@ -22,8 +22,9 @@ final class Rehearsal {
   private static final CountDownLatch OVER = new CountDownLatch(1);
 
   /**
-   * The delay before the certificate and TLS classes are preloaded. Preloading is skipped if the
-   * program creates or joins a swarm within this time, because it would gain nothing.
+   * The delay before the certificate and TLS classes are preloaded. If the node creates or joins a
+   * swarm within this time, preloading is skipped, because the node then loads these classes
+   * anyway.
    */
   private static final long PAUSE_MILLIS = 200;
 

@@ -95,8 +95,9 @@ final class ProcessTree {
     List<Long> running = List.of();
     boolean confirmed = false;
     for (int round = 0; round < MAX_FREEZE_ROUNDS; round++) {
-      // In later rounds, accept threads in uninterruptible sleep (state D), such as one that waits
-      // for a vfork child. Such a thread stops before it runs again.
+      // Matches the /proc thread states that count as suspended. After the first few rounds, this
+      // includes uninterruptible sleep (D), for example of a thread that waits for a vfork child.
+      // Such a thread will handle the stop signal before it runs again.
       String still = round < QUICK_ROUNDS ? "[TtZX]*" : "[TtZXD]*";
       List<Long> members = members(leader, mark);
       running = members.stream().filter(pid -> !ProcFs.threadStates(pid).matches(still)).toList();

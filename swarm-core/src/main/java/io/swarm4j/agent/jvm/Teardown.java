@@ -62,8 +62,8 @@ final class Teardown {
   }
 
   /**
-   * Registers a stop hook. Returns false if the hooks have already been taken, in which case the
-   * caller must run the hook itself.
+   * Registers a hook that runs when the task stops. Returns false if it is too late, because {@link
+   * #takeHooks} has already been called. The caller must then run the hook itself.
    */
   synchronized boolean addHook(Runnable hook) {
     return !hooksTaken && hooks.add(hook);
@@ -78,8 +78,8 @@ final class Teardown {
   }
 
   /**
-   * Runs cleanup code on a new thread of the task, because such code may block like any other code
-   * of the task.
+   * Runs cleanup code on a new thread that belongs to the task, and returns that thread. Cleanup
+   * code needs its own thread because it may block, like any other code of the task.
    */
   Thread clean(Runnable work) {
     synchronized (cleaners) {

@@ -26,27 +26,29 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the leader's optimistic concurrency check for writes that followers forward. A request
- * runs on a follower's copy of the state, and the leader commits its changes only if the request
- * would have made the same changes on the leader.
+ * Checks on the leader whether a write that a follower has forwarded conflicts with other writes.
+ * The follower runs a request on its own copy of the state, and sends the resulting changes. The
+ * leader commits them only if the request would have made the same changes on the leader's state.
  *
- * <p>The objects that the request writes must still be as the request saw them. The other objects
- * that it has read are assumed to be unchanged if, apart from tasks, nothing in its scope has since
- * been created, deleted or given a new spec (see {@link ConflictTracker}). The progress of tasks,
- * nodes and roll-outs does not matter.
+ * <p>The objects that the request writes must still be as the request saw them. For the objects
+ * that it has only read, the check is coarser. They count as unchanged if no object in the
+ * request's scope has since been created, deleted or given a new spec (see {@link
+ * ConflictTracker}). This check ignores tasks, and the progress of nodes and roll-outs.
  *
- * <p>If something has changed, a write of a single object is validated again on the newest state,
- * which is called readmission. A client that constantly writes through this manager therefore does
- * not starve other clients. Readmission is not used if the request may have left a changed object
- * unwritten only because its state was stale, such as another service of its stack. In all other
- * cases, or if the validation fails, the follower catches up and runs the request again.
+ * <p>If the check fails and the request writes a single object, the leader validates that object
+ * again on the newest state. This step is called readmission. It keeps a client that constantly
+ * writes through the leader from starving the clients of followers. Readmission is not used if the
+ * request might have written more objects on the newest state, such as another service of the same
+ * stack. If readmission is not possible or fails, the follower catches up and runs the request
+ * again.
  *
- * <p>An application's transaction declares what it has read, and only that is checked. Changes of
- * records therefore do not count as changes of specs, and independent transactions do not conflict.
+ * <p>An application's transaction declares what it has read, and only those reads are checked.
+ * Writes of application-defined records therefore do not count as changes of specs, and independent
+ * transactions do not conflict.
  *
- * <p>The store also records every query that a request makes on the follower. The write carries
- * these queries as {@link ValidatedRead}s, and is refused if any of them has a different answer on
- * the leader. This covers reads that no API method declares, such as the owner of an object and the
+ * <p>The follower's store also records every query that a request makes. The write carries these
+ * queries as {@link ValidatedRead}s, and is refused if any of them has a different answer on the
+ * leader. This covers reads that no API method declares, such as the owner of an object and the
  * dependents of a removed record.
  *
  * <p>A request that arrives again, because its response was lost or late, gets the same response.

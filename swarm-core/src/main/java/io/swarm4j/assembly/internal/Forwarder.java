@@ -143,8 +143,8 @@ public final class Forwarder implements AutoCloseable {
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     /**
-     * The writes that this request has sent to a leader so far. The log may still deliver a write
-     * that a former leader has refused.
+     * The writes that this request has sent to a leader so far. Even a write that a former leader
+     * has refused may still appear in the replicated log as committed.
      */
     private final List<Sent<T>> sent = new ArrayList<>(0);
 
@@ -542,8 +542,9 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Returns the value that a request returned, with the revision of the leader's commit in place of
-   * the provisional revision that this follower assigned.
+   * Returns the result of a forwarded request, updated with the revision at which the leader
+   * committed the request. This follower computed the result before that commit, so it could only
+   * guess the revision.
    */
   @SuppressWarnings("unchecked") // Both methods return the type of their receiver.
   private static <T> T committedAt(T value, Write write, long revision) {

@@ -26,8 +26,9 @@ public record Premise(Key key, long version) {
     List<Premise> premises();
 
     /**
-     * Returns a copy of this request result with the revision at which the leader committed the
-     * request. A follower cannot know that revision in advance.
+     * Returns a copy of this result that has the revision at which the leader committed the
+     * request. A follower computes the result before that commit, so it cannot know the revision in
+     * advance.
      */
     Stated committedAt(long revision);
   }

@@ -13,16 +13,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays a follower's requests until its copy of the state is known to have been current recently.
+ * Delays the requests of a follower manager until its copy of the state is known to be recent.
  *
- * <p>The swarm keeps {@linkplain RequestReceipts receipts}, the records of applied requests, only
- * for a limited time. If the leader refuses a write that is based on an older state, the follower
- * cannot tell whether the write was applied before. This would affect the first write of a manager
- * that was stopped, paused or cut off for some minutes. Such a manager therefore passes the read
- * barrier before it sends anything.
+ * <p>The swarm stores a {@linkplain RequestReceipts receipt} for each applied request, but only for
+ * a limited time. Suppose that a follower's copy is older than that time, and the leader refuses
+ * one of its writes. The follower then cannot tell whether the write had already been applied. This
+ * would happen to the first write of a manager that was stopped, paused or partitioned for some
+ * minutes. Such a manager therefore catches up with the leader before it sends anything.
  *
  * <p>A follower that writes regularly never waits here, because each of its commits shows that its
- * state is current. This class is confined to the manager's loop.
+ * copy is current. This class is confined to the manager's loop.
  */
 final class ReplicaFreshness {
   private static final Duration MAX_AGE = RequestReceipts.WRITE_RETENTION.dividedBy(2);

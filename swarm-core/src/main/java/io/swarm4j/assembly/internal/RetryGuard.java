@@ -44,8 +44,9 @@ public final class RetryGuard {
   }
 
   /**
-   * Returns whether the request may have committed although {@code state} has no receipt (stored
-   * record) of it, because the receipt may have been deleted since.
+   * Returns whether the request may have committed although {@code state} does not show it. A
+   * committed request leaves a receipt in the state, but old receipts are deleted. The result is
+   * true if the request's receipt may have been deleted already.
    */
   public synchronized boolean mayHaveLostReceipt(State state) {
     if (firstWrite == null) {

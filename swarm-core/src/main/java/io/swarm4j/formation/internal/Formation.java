@@ -155,8 +155,13 @@ public final class Formation {
   }
 
   /**
-   * A snapshot of the latest status responses and errors from the configured member addresses,
-   * which other threads can read.
+   * The latest results of polling the other cluster members for their status. This snapshot lets
+   * other threads read the results.
+   *
+   * @param answers the status responses, by member address
+   * @param silent the reason why a member has not responded, by member address
+   * @param failure the reason why this member's latest step in forming the cluster failed, or null
+   *     if it did not fail
    */
   private record Heard(
       SortedMap<String, Standing> answers,

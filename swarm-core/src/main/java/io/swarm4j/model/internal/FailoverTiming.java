@@ -119,8 +119,8 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns the time between the stop signal and the forced kill of a task whose lease (its
-   * time-limited permission to run) has expired.
+   * Returns the time between the stop signal and the forced kill of a task whose lease has expired.
+   * A lease is the task's time-limited permission to run.
    */
   public Duration stopGrace() {
     return failover.dividedBy(20);

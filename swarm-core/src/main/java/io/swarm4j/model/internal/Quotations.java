@@ -181,12 +181,12 @@ final class Quotations {
   }
 
   /**
-   * Returns the text with each marked quotation replaced by the name of the quoted value. A
-   * quotation is widened to whole words, because the rest of a word is probably part of the value
-   * too.
+   * Returns the text with each detected occurrence of a sensitive value replaced by the name of
+   * that value. If an occurrence covers only part of a word, the whole word is replaced, because
+   * the rest of the word probably belongs to the value too.
    *
-   * @param harmless the indexes of the characters that are safe to show. A quotation that consists
-   *     only of such characters is not replaced
+   * @param harmless the indexes of the characters that are safe to show. An occurrence that
+   *     consists only of such characters is not replaced
    */
   String replace(BitSet harmless) {
     StringBuilder result = new StringBuilder();

@@ -49,8 +49,8 @@ public final class Redactor {
   private boolean onlySecrets;
 
   /**
-   * Returns a redactor for explanations, which hides all values of the spec that {@link Disclosure}
-   * does not allow.
+   * Returns a redactor for the texts that explain a service's status to users. It hides every value
+   * of the spec, except for those that {@link Disclosure} lists as safe to show.
    */
   public static Redactor of(ServiceSpec spec) {
     return of(spec, Disclosure::shows);

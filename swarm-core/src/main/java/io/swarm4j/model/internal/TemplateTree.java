@@ -58,8 +58,9 @@ public final class TemplateTree {
   public record Application(String function, List<Term> arguments) implements Term {}
 
   /**
-   * A value that stands for all template fields under a common prefix, such as {@code Node}. The
-   * empty path is the root, which contains all fields.
+   * A template value that represents a group of fields. For example, the path {@code Node}
+   * represents all fields whose names start with {@code Node.}. The empty path represents all
+   * fields.
    */
   public record Group(String path) {
     public static final String LABELS = "Service.Labels";

@@ -168,9 +168,12 @@ final class Linearizability {
     private final Map<Position, List<BitSet>> used = new HashMap<>();
 
     /**
-     * Adds a candidate state of the linearizability search, unless a known candidate reaches the
-     * same position with a subset of its unknown-outcome calls. Removes the known candidates that
-     * the new one makes redundant in the same way. Returns whether the candidate was added.
+     * Adds a candidate to the linearizability search unless it is redundant, and returns whether it
+     * was added.
+     *
+     * <p>Each candidate assumes that certain calls with an unknown outcome have taken effect. A
+     * candidate is redundant if another one reaches the same {@link Position} by assuming only a
+     * subset of those calls. Existing candidates that the new one makes redundant are removed.
      */
     boolean add(Configuration fresh) {
       List<BitSet> known = used.computeIfAbsent(fresh.position(), any -> new ArrayList<>());

@@ -13,8 +13,9 @@ import java.util.List;
  */
 public record Operation(Kind kind, String name, Type type, int value, Result seen) {
   /**
-   * The number of distinct values that a register (the object under test) can hold. A register that
-   * consists of two objects stores one bit in each.
+   * The number of distinct values that the linearizability test writes to a register. A register is
+   * the swarm object that the test reads and writes. Some registers consist of two objects, each of
+   * which stores one bit of the value.
    */
   public static final int VALUES = 4;
 

@@ -9,9 +9,11 @@ import io.swarm4j.sim.internal.Operation.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of a register (the object under test) in the linearizability check. Its methods are the
- * sequential specification, which determines the state after each call. Versions never decrease,
- * and a change of the value increases the version.
+ * One possible state of a register in the linearizability check. A register is a swarm object that
+ * the test reads and writes.
+ *
+ * <p>The methods define how a register behaves when calls run one at a time, by computing the state
+ * after each call. Versions never decrease, and a change of the value increases the version.
  *
  * @param version the highest version that a client has seen
  * @param writtenSince whether the register has changed since a client saw that version, so that its
@@ -34,8 +36,8 @@ record Register(int value, long version, boolean writtenSince) {
       return null;
     }
     int next = next(call);
-    // For a record, every write counts as a new version, even if the value is unchanged. Only
-    // clients write records.
+    // If the object under test is an application-defined record, every write gives it a new
+    // version, even if the value is unchanged. Only clients write such records.
     boolean ofRecord = call.kind() == Kind.RECORD;
     boolean written = writtenSince || next != value || (ofRecord && call.type() != Type.READ);
     if (result.status() == Status.VALUE && result.value() != next) {

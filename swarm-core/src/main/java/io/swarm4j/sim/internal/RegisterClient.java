@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 public interface RegisterClient extends AutoCloseable {
   /**
    * Creates the clients of the linearizability test. The clients use the public API, which the core
-   * module cannot access. A {@code SimulatedParts} implementation that has access to that API
-   * therefore also implements this interface.
+   * module cannot access. This interface is therefore implemented outside the core module, by a
+   * class that also implements {@code SimulatedParts}.
    */
   interface Factory {
     /**

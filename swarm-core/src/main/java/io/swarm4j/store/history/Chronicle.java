@@ -14,14 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The history of commits that led to a state, limited by age and size. Each commit is stored as a
- * {@link Step} that can undo it. Instances are immutable, and each new version shares all but its
- * newest part with the previous version.
+ * The history of the commits that led to a state of the swarm, limited by age and size. Each commit
+ * is stored as a {@link Step} that can undo it. Instances are immutable. Adding a commit creates a
+ * new instance, which shares the older commits with the previous instance.
  *
- * <p>The newest commits are kept as plain changes, which is cheap but keeps the old objects in
- * memory. They are collected in batches, which are later packed, that is, encoded compactly into
- * bytes. Packing is deferred as far as the size limit allows, so that another thread can
- * {@linkplain #packBatches pack} the full batches after a burst of changes.
+ * <p>The newest commits are kept as plain changes, which is cheap but keeps the replaced objects in
+ * memory. These commits are therefore collected in batches, and each batch is later encoded
+ * compactly into bytes. This encoding is called packing. It is deferred as far as the size limit
+ * allows, so that another thread can {@linkplain #packBatches pack} the full batches after a burst
+ * of changes.
  */
 public final class Chronicle {
   private static final Logger LOG = LoggerFactory.getLogger(Chronicle.class);
@@ -52,8 +53,8 @@ public final class Chronicle {
   static final int BYTES_PER_CHANGE = 32;
 
   /**
-   * Batches of commits that are waiting to be packed (encoded compactly) may use the history's size
-   * limit divided by this number.
+   * Limits the memory for batches of commits that have not been encoded into bytes yet. The limit
+   * is the history's size limit divided by this number.
    */
   private static final int SIZE_PARTS = 3;
 
@@ -65,8 +66,9 @@ public final class Chronicle {
   private static final int MAX_IN_BATCHES = 80_000;
 
   /**
-   * How long a completed batch of commits may wait to be packed (encoded compactly) before the next
-   * commit packs it. Until a batch is packed, its size is only an estimate.
+   * How long a completed batch of commits may stay in memory without being encoded into bytes.
+   * After this time, the next commit encodes the batch. Until a batch is encoded, its size is only
+   * an estimate.
    */
   private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
 

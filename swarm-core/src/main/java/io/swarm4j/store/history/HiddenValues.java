@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * changed.
  */
 final class HiddenValues {
-  /** The placeholder for a value that is unchanged in the next version of the spec. */
+  /**
+   * The text that replaces a sensitive value in an old spec version if the next version has the
+   * same value.
+   */
   private static final String SAME = "(as in the next version)";
 
   private static final Payload SAME_LOGIN = Payload.of(SAME);

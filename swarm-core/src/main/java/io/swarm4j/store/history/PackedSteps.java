@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PackedSteps {
   /**
-   * The maximum number of groups of similar task changes that are kept in memory without encoding.
-   * With more groups, their strings would use significant memory that {@link Steps#bytes} does not
-   * count.
+   * Limits which runs of commits are kept in memory as objects instead of being encoded into bytes.
+   * Task changes are grouped by similarity, and a run with more than this number of groups is
+   * always encoded. The strings of so many groups would use significant memory that {@link
+   * Steps#bytes} does not count.
    */
   private static final int FEW_KINDS = 64;
 

@@ -48,13 +48,14 @@ public final class Epochs {
   private Epochs() {}
 
   /**
-   * Returns the lowest number that a new run may get for a job that the application declares in
-   * code and calls on request. After a restore, this keeps new runs from reusing the numbers of
-   * runs that were lost. Before the first restore the result is 0.
+   * Returns the lowest number that a new run of a job may get, so that the numbers of runs that
+   * were lost in a restore from a backup are not reused. This applies to jobs that the application
+   * declares in code and calls on request. The result is 0 if the swarm has never been restored.
    *
-   * <p>A restore makes the revision jump to a timestamp in microseconds. A run number is only an
-   * {@code int}, so it jumps to the corresponding number of seconds since 2026. That is above the
-   * lost run numbers unless a job has had more than one run per second since the previous restore.
+   * <p>A restore sets the store's revision to the current time in microseconds. A run number is
+   * only an {@code int}, so this method converts the revision to seconds since 2026. The result is
+   * above all lost run numbers, unless a job has had more than one run per second since the
+   * previous restore.
    */
   public static int lowestRunNumber(long revision) {
     long seconds = (revision - ORIGIN_OF_RUNS) / MICROS_PER_SECOND;

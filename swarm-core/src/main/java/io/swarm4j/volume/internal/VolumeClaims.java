@@ -204,8 +204,8 @@ public final class VolumeClaims {
      */
     RESUMED,
     /**
-     * The task ran before the swarm began to store volumes. Its volume is recorded only if none is
-     * recorded for its slot yet.
+     * The task ran before the swarm began to track the locations of volumes. The location of its
+     * volume is recorded only if its slot has no recorded volume yet.
      */
     ADOPTED
   }

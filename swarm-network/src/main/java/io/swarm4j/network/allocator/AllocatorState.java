@@ -69,8 +69,8 @@ final class AllocatorState {
   private Instant now;
 
   /**
-   * Rebuilds the allocations from the store, and queues the objects that may still need an
-   * allocation.
+   * Rebuilds the record of allocated subnets, addresses and ports from the store. Objects that may
+   * still lack an allocation are queued for the allocator.
    */
   AllocatorState(
       AllocatorOptions options, Control control, Transaction tx, Consumer<Transaction> work) {

@@ -246,8 +246,9 @@ final class NetworkBook {
   }
 
   /**
-   * Returns the shortage to report when a network has no free address. If a released address is
-   * still cooling down, this method also schedules a retry.
+   * Returns a {@link Shortage} that reports that a network has no free address. A released address
+   * cannot be reused until a delay has passed. If the network has such an address, this method also
+   * schedules a retry for the end of the delay.
    */
   Shortage usedUp(State state, NetworkId id) {
     Duration wait = addresses.untilNext(id);

@@ -79,8 +79,9 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Leases the loopback block that contains the address, or the next free block if that block is in
-   * use.
+   * Reserves a /16 range of loopback addresses for a swarm, and returns the plan for that range.
+   * The range that contains {@code address} is preferred. If another swarm is using it, the next
+   * free range is reserved.
    */
   static AddressPlan leaseNear(Ip address) {
     return of(LoopbackLease.acquire((int) (address.lo() >>> PREFIX) & 0xff));
@@ -124,9 +125,9 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Returns a plan for a machine whose only loopback address is 127.0.0.1. All nodes share that
-   * address. The addresses of tasks and services exist only within the swarm, and their ports are
-   * mapped to ports of the machine.
+   * Returns an address plan for a machine whose only loopback address is 127.0.0.1. All nodes share
+   * that address. Tasks and services still get their own addresses, but these exist only within the
+   * swarm. Each port on such an address is mapped to a real port of the machine.
    *
    * @param ingress the ingress network of a restarted swarm; null for a new swarm
    */

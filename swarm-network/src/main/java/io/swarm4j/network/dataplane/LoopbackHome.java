@@ -46,7 +46,7 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
   public synchronized void begin(Control control, Transaction tx) {
     Network ingress = NetworkLookup.ingress(tx);
     if (ingress == null) {
-      return; // Does nothing for a new swarm, which has no addresses to keep yet.
+      return; // A new swarm has no addresses to preserve yet.
     }
     Subnet mine = ingress.spec().pools().get(0).subnet();
     if (plan == null) {

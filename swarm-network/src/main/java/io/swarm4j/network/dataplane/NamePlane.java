@@ -106,8 +106,8 @@ final class NamePlane implements AutoCloseable {
    * or have failed to open. May be called from any thread.
    */
   CompletableFuture<Void> settled() {
-    // If port 53 could not be bound, an attempt on the fallback port has replaced the future, so
-    // check again.
+    // Checks the field again after the wait, because it may hold a newer future by then. That
+    // happens if port 53 could not be bound and the fallback port is being tried.
     return settled.thenCompose(done -> settled.isDone() ? settled : settled());
   }
 

@@ -32,8 +32,9 @@ final class Renumbering {
   }
 
   /**
-   * Moves all addresses to the new block. This uses a single transaction of any size, because a
-   * partial move would leave addresses outside their networks.
+   * Moves all IP addresses of the swarm to the new address range. This uses a single transaction
+   * however many objects change, because a partial move would leave addresses outside their
+   * networks.
    */
   void carryOut(Transaction tx) {
     Cluster cluster = tx.cluster();

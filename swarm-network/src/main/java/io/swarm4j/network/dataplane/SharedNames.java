@@ -7,8 +7,9 @@ import io.swarm4j.model.NetworkId;
 import java.util.List;
 
 /**
- * A name resolver for a swarm that shares one machine address. The resolved addresses exist only
- * within the swarm, so clients must translate them with the port map.
+ * A name resolver for a swarm whose nodes and tasks all listen on the same IP address of one
+ * machine. Names resolve to addresses that exist only within the swarm. To connect, a client must
+ * use the port map to find the real port on the machine.
  *
  * @param names the resolver that performs the lookups
  * @param ports maps the ports of the resolved addresses to ports of the machine

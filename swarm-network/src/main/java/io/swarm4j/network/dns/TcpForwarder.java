@@ -61,11 +61,12 @@ final class TcpForwarder {
   }
 
   /**
-   * Sends a query to each server in turn until one answers it. An empty array stands for no reply.
+   * Sends a DNS query to each server in turn until one answers it, and passes the answer to {@code
+   * whenDone}. If no server answers, {@code whenDone} receives the last error reply, or an empty
+   * array if no server replied at all.
    *
    * @param servers the servers that have not been tried yet
-   * @param declined the last error reply so far, which is passed to {@code whenDone} if no server
-   *     answers
+   * @param declined the last error reply so far, or an empty array if there is none
    */
   private void ask(
       List<InetSocketAddress> servers, byte[] query, byte[] declined, Consumer<byte[]> whenDone) {

@@ -83,9 +83,9 @@ final class Zone {
   }
 
   /**
-   * Returns the answer for a name that ends in {@link #SCOPES}, or null if the client is not a task
-   * of a router. A router is a service, such as a reverse proxy, that may reach the tasks of all
-   * tenants.
+   * Answers a DNS query for a tenant's service, whose name ends in {@link #SCOPES}. Only routers
+   * may resolve such names. A router is a service, such as a reverse proxy, that may reach the
+   * tasks of all tenants. Returns null if {@code asker} is not a task of a router.
    */
   @Nullable Answer answerRouter(String name, int type, @Nullable Id asker) {
     State state = discovery.state();

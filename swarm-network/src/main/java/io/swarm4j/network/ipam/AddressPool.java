@@ -57,7 +57,10 @@ public final class AddressPool {
 
   private final Map<Ip, ServiceId> reservations = new HashMap<>();
 
-  /** The holder of each address whose offset is below {@link #fresh}, indexed by offset. */
+  /**
+   * The id of the object that holds each address, indexed by the address's offset in the pool. Only
+   * offsets below {@link #fresh} are stored here.
+   */
   private @Nullable Id[] holders = new Id[16];
 
   /**

@@ -68,7 +68,8 @@ final class BackendState {
   CompletableFuture<Boolean> idle() {
     CompletableFuture<Boolean> idle = new CompletableFuture<>();
     waiters.add(idle);
-    // Check after joining the queue, because the last connection may have closed in the meantime.
+    // Checks the connection count only after the future has been added to the waiters. Otherwise
+    // the last connection could close between the two steps, and the future would never complete.
     if (active.get() == 0) {
       wakeWaiters();
     }

@@ -227,8 +227,8 @@ public final class Balancer implements AutoCloseable {
       try {
         control.execute(reconciler::stop);
       } catch (RejectedExecutionException e) {
-        // Ignores the rejection, because another thread has already shut down the loop. This call
-        // still waits for the threads below.
+        // The control loop rejected the task because another thread has already shut it down. This
+        // is harmless, and close() still waits for the threads to exit.
       }
       for (ProxyLoop loop : loops) {
         Future<?> unused =

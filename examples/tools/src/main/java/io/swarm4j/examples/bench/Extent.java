@@ -9,7 +9,10 @@ package io.swarm4j.examples.bench;
  */
 record Extent(int samples, boolean smallest) {
 
-  /** Returns {@code least} for a smallest run, and otherwise {@code usual}. */
+  /**
+   * Returns {@code least} if this run should only show that the benchmark works, and {@code usual}
+   * for a real measurement.
+   */
   int of(int usual, int least) {
     return smallest ? least : usual;
   }

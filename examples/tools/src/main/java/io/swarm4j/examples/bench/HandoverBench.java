@@ -26,7 +26,10 @@ final class HandoverBench {
 
   private HandoverBench() {}
 
-  /** A way to stop a member, which returns how long its work was interrupted. */
+  /**
+   * Stops one member of the cluster, for example by killing its process, and returns how long the
+   * work that ran on that member was interrupted.
+   */
   private interface End {
     Duration of(int member) throws InterruptedException;
   }

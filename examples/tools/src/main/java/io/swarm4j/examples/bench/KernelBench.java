@@ -55,9 +55,10 @@ final class KernelBench implements AutoCloseable {
   private static final Ip FAR = Ip.parse("10.0.9.5");
 
   /**
-   * A second address of the task at {@link #NEAR}, used for direct connections. With a single
-   * address, connections through the virtual IP would compete for client ports with the direct
-   * connections that connection tracking still remembers.
+   * A second address of the task at {@link #NEAR}, for the connections that bypass the virtual IP.
+   * Connection tracking remembers these direct connections for a while after they close. If they
+   * used the same address as the connections through the virtual IP, both kinds would compete for
+   * client ports.
    */
   private static final Ip DIRECT = Ip.parse("10.0.9.6");
 

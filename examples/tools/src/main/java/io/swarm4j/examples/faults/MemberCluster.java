@@ -135,9 +135,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Toggles whether a cluster member's failover time (the time within which work moves off a lost
-   * node) is configured one second longer than normal. The change takes effect at the member's next
-   * start.
+   * Adds one second to the failover time setting of a cluster member, or removes that second if an
+   * earlier call added it. The change takes effect at the member's next start.
    */
   void changeFailover(int number) {
     extraFailover[number - 1] = Duration.ofSeconds(1).minus(extraFailover[number - 1]);

@@ -41,21 +41,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs every user request through admission: first the request's own checks ({@link
- * SpecValidator}), then the admission hooks, and finally the quotas and storage limits of scopes.
+ * Checks every user request before it is committed. The checks are, in this order, the request's
+ * own validation ({@link SpecValidator}), the admission hooks, and the quotas and storage limits of
+ * scopes.
  *
- * <p>User hooks may block, so they never run on the control loop. If a request changes an object in
- * a way that the hooks have not reviewed, its transaction is discarded, the hooks review the change
- * on other threads, and the request runs again with their decisions. A slow hook therefore cannot
- * stall the manager, at the price that a request may run several times and be overtaken by later
- * requests.
+ * <p>Hooks that users supply may block, so they never run on the control loop. If a request makes a
+ * change that the hooks have not reviewed yet, its transaction is discarded. The hooks then review
+ * the change on other threads, and the request runs again with their decisions. A slow hook
+ * therefore cannot stall the manager. In return, a request may run several times, and later
+ * requests may overtake it.
  *
- * <p>A decision is valid only while the state that the hooks have read ({@link VerdictBasis}) is
- * unchanged. The transaction that commits the request checks this, and has the request reviewed
- * again if that state has changed.
+ * <p>A hook's decision is valid only while the state that the hook has read is unchanged. {@link
+ * VerdictBasis} tracks that state. If it has changed by the time of the commit, the hooks review
+ * the request again.
  *
- * <p>The chain keeps the reviews in progress and recent results of writes forwarded by followers.
- * This class is thread-safe.
+ * <p>This class keeps the reviews that are in progress, and the recent results of writes that
+ * followers have forwarded. It is thread-safe.
  */
 public final class AdmissionChain implements AutoCloseable {
   /**
@@ -315,9 +316,10 @@ public final class AdmissionChain implements AutoCloseable {
       if (outdated && !hasTurn) {
         return runInTurn(reviews);
       }
-      // If the hooks read the state and other requests are queued for review, queue this request
-      // too. A request that bypassed the queue could invalidate every review of the request at the
-      // head of the queue.
+      // Runs the request again after the admission hooks have reviewed it. If the hooks read the
+      // swarm's state and other requests are queued for review, this request joins that queue.
+      // Otherwise its commit could invalidate the review of the first queued request, which might
+      // then never succeed.
       return decide(pending, reviews)
           .thenCompose(
               decided ->

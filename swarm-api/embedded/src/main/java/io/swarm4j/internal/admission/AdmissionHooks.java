@@ -88,11 +88,12 @@ final class AdmissionHooks implements AutoCloseable {
   }
 
   /**
-   * Calls the next hook, and continues until all hooks in a row have accepted the proposals.
+   * Calls the admission hooks one after another, starting again with the first after the last. The
+   * calls end when every hook has accepted the proposed specs in their final form.
    *
    * @param step the number of hook calls made so far
-   * @param agreed the number of consecutive hooks that have accepted the proposals in their current
-   *     form
+   * @param agreed the number of consecutive hooks that have accepted the proposed specs in their
+   *     current form
    */
   private CompletableFuture<List<Proposal>> from(
       int step, int agreed, List<Proposal> proposals, View state) {

@@ -170,9 +170,9 @@ public final class AdmissionRun {
   }
 
   /**
-   * Returns the changed object with the spec that the admission hooks have approved. If the hooks
-   * restored a service's previous spec, the previous service is returned, so that no new spec
-   * version is created.
+   * Returns the object to store for a change, with the spec that the admission hooks have approved.
+   * If the hooks have changed a service's spec back to its existing spec, the existing service is
+   * returned, so that no new spec version is created.
    */
   private static StoreObject following(Proposal verdict, Change change) {
     return change.before() instanceof Service before

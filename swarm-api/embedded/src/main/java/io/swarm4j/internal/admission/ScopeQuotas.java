@@ -135,7 +135,10 @@ final class ScopeQuotas {
   }
 
   /**
-   * Returns the scope's objects as they are before or after the changes, depending on {@code side}.
+   * Returns the services, networks, secrets, configs and volumes of the scope, as they are before
+   * or after the changes that are being checked.
+   *
+   * @param side {@code Change::before} or {@code Change::after}
    */
   private Collection<StoreObject> members(Function<Change, @Nullable StoreObject> side) {
     State own = state.in(scope.name());

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TemplateCheck {
   /**
-   * The total work that a manager spends on trial expansions for one request. Once this budget is
-   * used up, the request's remaining services are not tried, and only the nodes enforce the limits
-   * for them.
+   * The budget for expanding templates with sample values during the validation of one request.
+   * These trial expansions find templates that are too expensive to evaluate. Once the budget is
+   * used up, the remaining services of the request are not tried. Their templates are then limited
+   * only when the nodes expand them.
    */
   private static final long TRIAL_WORK = 5L * Budget.WORK;
 

@@ -56,9 +56,10 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
   }
 
   /**
-   * Returns whether the image of {@code spec} is the image of the service's current spec, or of its
-   * update that was aborted or rolled back. An image without a digest also matches the same image
-   * with a digest.
+   * Returns whether the service already knows the image of {@code spec}. The image is compared with
+   * that of the service's current spec, and with that of its aborted or rolled-back update, if
+   * there is one. If the image of {@code spec} has no digest, it also matches the same image with
+   * any digest.
    */
   public static boolean knowsImage(Service service, ServiceSpec spec) {
     ServiceSpec abandoned = abandoned(service);

@@ -66,8 +66,8 @@ public record ClusterApi(Host host) {
   }
 
   /**
-   * Returns the cluster with an unlock key if its spec enables auto-lock, and without a key
-   * otherwise.
+   * Returns a copy of the cluster whose unlock key matches its auto-lock setting. A key is
+   * generated if auto-lock is on and there is no key yet. The key is removed if auto-lock is off.
    *
    * @throws ConflictException if auto-lock is enabled but the managers are not separate processes
    */

@@ -120,8 +120,8 @@ final class StackDeployment {
   }
 
   /**
-   * Returns whether a fault refers to a missing external object that has already been reported.
-   * Such an object is reported once, no matter how many services use it.
+   * Returns whether an error is about a missing external network, secret or config that has already
+   * been reported. Each missing object is reported only once, no matter how many services use it.
    */
   private boolean isToldOfExternal(Fault fault) {
     return fault.code() == Fault.Code.UNKNOWN_REFERENCE && told.contains(fault.value());

@@ -49,7 +49,13 @@ public final class UpdateCall {
         this);
   }
 
-  /** Sends the function's deferred requests if the update was stored, and fails them otherwise. */
+  /**
+   * Sends or fails the requests that the user's update function has made, which were held back
+   * while it ran.
+   *
+   * @param stored true if the update was stored and the requests should be sent, or false if they
+   *     should fail
+   */
   public void end(boolean stored) {
     deferred.forEach(gate -> gate.complete(stored));
   }
@@ -85,8 +91,9 @@ public final class UpdateCall {
   }
 
   /**
-   * If called from a user's update function, wraps the stage so that blocking on it throws.
-   * Otherwise returns the stage unchanged.
+   * Prevents a user's update function from blocking on the given stage. If the current thread is
+   * running such a function, this method returns a wrapper whose blocking methods throw an
+   * exception. Otherwise it returns the stage unchanged.
    */
   public static <T> CompletionStage<T> guard(CompletionStage<T> stage) {
     if (!isRunning()) {

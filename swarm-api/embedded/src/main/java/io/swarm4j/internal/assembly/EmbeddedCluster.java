@@ -204,8 +204,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (options.network() && options.block() != null) {
       addresses = AddressPlan.of(options.block());
     } else if (home != null) {
-      // Runs a request first, because LoopbackHome has chosen the swarm's addresses only after a
-      // request has run.
+      // Waits for an arbitrary request to complete. LoopbackHome chooses the swarm's addresses on
+      // the leader's loop, and is known to have done so only after a request has run there.
       host.join(submit(NetworkLookup::ingress));
       addresses = home.plan();
     } else if (onLoopback) {

@@ -135,8 +135,9 @@ final class Blockers {
   }
 
   /**
-   * Returns whether a task or its replacement needs a node that accepts new tasks, and therefore
-   * cannot proceed while the eligible nodes are paused.
+   * Returns whether a task is blocked because the nodes on which it could run are paused. This
+   * applies to a task that is waiting for a node, and to an outdated task whose replacement would
+   * need a node.
    */
   private static boolean isStuck(View view, Service service, Task task) {
     Node own = task.slot() instanceof SlotKey.OnNode on ? view.node(on.node()) : null;

@@ -88,8 +88,10 @@ public record Convergences(
   }
 
   /**
-   * Returns the time at which the service should be evaluated again because its tasks will then
-   * have run long enough. Returns {@link Instant#MAX} if only a state change can alter the outcome.
+   * Returns the time at which the service's convergence should be checked again. A service
+   * converges only after its tasks have kept running for a minimum time, and the result is the end
+   * of that time. Returns {@link Instant#MAX} if waiting alone cannot change the result of the
+   * check.
    */
   public Instant next(ServiceId id) {
     Service service = view.service(id);

@@ -72,9 +72,10 @@ final class RelayPort implements RelayLoop.Relay {
   }
 
   /**
-   * Opens a port that accepts any number of connections, but does not answer while {@code silent}
-   * returns true. During that time the port keeps its accept queue full, so the operating system
-   * drops and retries connection attempts, as in a real partition.
+   * Opens a listening port that relays any number of connections. While {@code silent} returns
+   * true, connection attempts get no response, as in a real network partition. The port achieves
+   * this by keeping its accept queue full, so that the operating system drops the attempts and the
+   * clients retry them.
    */
   static RelayPort gate(RelayLoop loop, Supplier<StreamRelay> relays, BooleanSupplier silent)
       throws IOException {

@@ -71,8 +71,9 @@ final class Rules {
   }
 
   /**
-   * Returns whether the agents or managers of two nodes can exchange messages. If both names are
-   * equal, returns whether that node is neither stopped nor frozen by a fault.
+   * Returns whether the injected faults allow two nodes to exchange messages between their agents
+   * or managers. If both arguments name the same node, the result is true unless a fault has
+   * stopped or frozen that node.
    */
   boolean talk(String node, String other) {
     Peer one = Peer.ofNode(node);

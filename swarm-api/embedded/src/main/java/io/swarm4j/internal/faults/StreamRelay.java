@@ -70,7 +70,8 @@ final class StreamRelay implements RelayLoop.Relay {
     server.read();
     client.deliver(server);
     server.deliver(client);
-    // Deliver once more, to pass on the reset if the write to the client has just failed.
+    // Delivers from the client to the server a second time. If the previous line failed to write to
+    // the client, this passes the client's connection reset on to the server.
     client.deliver(server);
     if (client.resetPassed || server.resetPassed) {
       close();

@@ -99,8 +99,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Returns options that allocate an address to every task, because all tasks listen on the same
-   * loopback network.
+   * Returns options that give every task its own IP address. All tasks share the machine's loopback
+   * network, so they could not otherwise listen on the same port.
    */
   @Override
   public AllocatorOptions allocation() {

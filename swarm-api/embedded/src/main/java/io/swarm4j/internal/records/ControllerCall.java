@@ -88,11 +88,12 @@ public final class ControllerCall {
   }
 
   /**
-   * Starts the controller on a thread that may block, and then commits its writes.
+   * Runs the user's controller once on a thread that may block, and then commits the writes that
+   * the controller has made.
    *
-   * @param fence evaluated within the commit; the writes are discarded if it returns false
-   * @return a stage with the delay after which the controller must be called again, or with null if
-   *     no further call is needed
+   * @param fence is evaluated within the commit; if it returns false, the writes are discarded
+   * @return a stage that completes with the delay after which the controller must run again, or
+   *     with null if it need not run again
    */
   CompletionStage<@Nullable Duration> start(Controller controller, BooleanSupplier fence) {
     Executor executor = virtual == null ? user.watches().callbacks() : virtual;
@@ -185,8 +186,8 @@ public final class ControllerCall {
   }
 
   /**
-   * Returns the revision of the call's writes, or 0 if it wrote nothing. The revision is available
-   * before the writes are committed.
+   * Returns the store revision of the writes that the controller made in this invocation, or 0 if
+   * it wrote nothing. The revision is available before the writes are committed.
    */
   long revision() {
     return revision;

@@ -86,9 +86,9 @@ final class Draft {
   }
 
   /**
-   * Returns the {@link Host} (the backend of the {@code Swarm} API) that runs a user's
-   * transactions. A tenant uses its own host, which is confined to its scope, and the operator uses
-   * the host that sees all scopes.
+   * Returns the API backend on which a user's transactions run. For a tenant, this is {@code user}
+   * itself, which is confined to the tenant's scope. For a user with full access, it is the backend
+   * that sees all scopes.
    */
   static Host hostFor(Host user) {
     return user.isTenant() ? user : user.whole();

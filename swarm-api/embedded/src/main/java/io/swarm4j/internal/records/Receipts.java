@@ -51,8 +51,9 @@ public final class Receipts implements Reconciler {
   private final int most;
 
   /**
-   * The expiry time of each receipt (the stored record that a transaction was committed), grouped
-   * by scope and kind, and ordered from oldest to newest.
+   * The expiry time of each receipt. A receipt is a stored record which proves that a transaction
+   * was committed. There is one inner map for each scope and kind of receipt, ordered from oldest
+   * to newest.
    */
   private final Map<Queue, Map<RecordId, Instant>> queues = new LinkedHashMap<>();
 

@@ -172,8 +172,9 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         spec,
         (tx, ids, pins) -> {
           NetworkId id = ids.network();
-          // Skips an existing network when the step runs on the transaction's private copy of the
-          // state, because only the real commit knows how admission hooks change the spec.
+          // Skips the write in a preview if the network already exists. A preview runs the
+          // transaction's writes on a private copy of the state, to serve its reads. Only the real
+          // commit knows how admission hooks change the spec.
           if (!draft.isPreview(tx) || tx.networkNamed(spec.name()) == null) {
             new NetworksApi(host).apply(tx, spec, id);
           }

@@ -37,16 +37,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a service for each declared worker, which is a singleton, shard or job that an
- * application defines in code (see {@link io.swarm4j.Workers}). Nodes report these declarations in
- * their descriptions.
+ * Maintains a service for each singleton, sharded worker and job that an application declares in
+ * code with {@link io.swarm4j.Workers}. Each node reports its declarations to the leader in its
+ * node description.
  *
- * <p>Only managers can define such a service, because any other node could otherwise grant itself
- * every secret. The declaration of another node counts only if a manager has the same declaration.
- * The declarations of a node that is down count until its tasks are orphaned.
+ * <p>Only a manager's declaration can define a service, because a worker node could otherwise grant
+ * itself access to every secret. A worker node's declaration counts only if a manager has the same
+ * declaration. The declarations of a node that is down continue to count until its tasks become
+ * {@code ORPHANED}.
  *
- * <p>If a worker's kind or number of shards changes, its service is replaced. Fencing then makes
- * each new task wait until all old tasks have stopped.
+ * <p>If a declaration changes its kind or its number of shards, the service is replaced. Each new
+ * task then waits until all tasks of the old service have stopped.
  */
 public final class DeclaredServices implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredServices.class);

@@ -37,8 +37,9 @@ public record ApiVersion(int major, int minor, boolean implied) implements Compa
   }
 
   /**
-   * Returns whether the response must omit the fields that API version 1.{@code since} removed. A
-   * request without a version keeps these fields.
+   * Returns whether a response for this API version must omit the fields that Docker removed in
+   * version 1.{@code since}. The result is false if the request's path had no version, because such
+   * a request keeps the removed fields.
    */
   public boolean hasRemovalsOf(int since) {
     return !implied && isAtLeast(1, since);

@@ -77,7 +77,8 @@ public final class ClusterJson {
               settings.put(name, given);
             }
           }
-          // Validate only on a change, so that settings stored earlier remain usable.
+          // Validates the Raft settings only if this request changes them, so that invalid settings
+          // that were stored earlier do not block other updates.
           if (!settings.equals(present.raftSettings())) {
             checkTicks(settings);
           }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between the model's {@link ServiceSpec} and the Engine API's {@code ServiceSpec}.
  *
- * <p>The model has settings for which the Engine API has no field. Additional placement and release
- * settings are therefore encoded as service labels, and the others are carried over from the
- * current spec, so that an update by a Docker client does not reset them. Parsing reports the
- * faults of all parts of a spec together.
+ * <p>The model has settings for which the Engine API has no field. Those that concern placement and
+ * releases are encoded as service labels. The remaining ones are copied from the service's current
+ * spec, so that an update by a Docker client does not reset them. Parsing does not stop at the
+ * first invalid field, but reports the errors in all parts of a spec together.
  *
  * <p>This class has no state, and runs on the thread that handles the request.
  */

@@ -96,8 +96,9 @@ public final class KafkaStandIn implements StandIn {
   }
 
   /**
-   * Returns the broker program with the JVM options from {@code KAFKA_HEAP_OPTS} and {@code
-   * KAFKA_OPTS}, which the container image's scripts would apply, and with the ports of the
+   * Returns a copy of the Kafka broker program that is configured from the task's environment
+   * variables. The copy gets the JVM options from {@code KAFKA_HEAP_OPTS} and {@code KAFKA_OPTS},
+   * as the scripts of the Kafka container image would apply them. It also declares the ports of the
    * configured listeners.
    */
   static Program adapted(Program broker, String sentence, Map<String, String> env) {

@@ -136,7 +136,8 @@ public final class ManagerPart implements AutoCloseable {
    * @param audit records the requests that are made through this manager
    * @param dataPlane the data plane of this machine if the swarm can span several machines, or null
    *     otherwise
-   * @param toSelf receives the messages that other nodes would receive through their sessions
+   * @param toSelf delivers changes of the manager addresses and trusted root certificates to this
+   *     manager's own node. Other nodes receive these messages over the network
    */
   ManagerPart(
       NodeSettings settings,
@@ -528,8 +529,7 @@ public final class ManagerPart implements AutoCloseable {
 
   /**
    * Transfers leadership to another manager, if this manager is the leader and the swarm has a
-   * failover time (a configured limit for moving tasks off a lost node). Blocks for at most one
-   * second.
+   * failover time configured. Blocks for at most one second.
    */
   void handOver() {
     if (manager.isLeading()
@@ -563,8 +563,9 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /**
-   * Rotates the log's data key if this manager is the leader. This is called when the autolock key
-   * has changed, because the old data key could be read from the disk until then.
+   * Replaces the key that encrypts the Raft log, if this manager is the leader. Called after the
+   * swarm's autolock key has changed. Until that change, the log's key could be read from the disk,
+   * so it may have been exposed.
    */
   private void renewDataKey() {
     if (manager.isLeading()) {

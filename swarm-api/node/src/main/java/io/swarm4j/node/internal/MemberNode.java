@@ -633,8 +633,9 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Returns a {@link Host} that works without a leader. On a worker or a leaderless manager, the
-   * host sees only this node's own tasks. Otherwise the result is the same as {@link #host()}.
+   * Returns a backend for the public API that works even if the swarm has no leader. On a manager
+   * that has a leader, this is {@link #host()}. On a worker, or a manager without a leader, the
+   * backend sees only this node's own tasks.
    */
   public Host local() {
     Host present = host;

@@ -116,7 +116,8 @@ final class OwnTasks implements AgentListener, AutoCloseable {
   }
 
   /**
-   * Returns the local copy of the task's service, extended by the spec version that the task runs.
+   * Returns this node's copy of the task's service. If the copy lacks the spec version that the
+   * task runs, the result has {@code spec} added as that version.
    */
   private Service service(Task task, ServiceSpec spec) {
     Service known = state.view().service(task.serviceId());

@@ -24,8 +24,8 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
   }
 
   /**
-   * Returns the script for each command that is registered under an absolute path, keyed by that
-   * path.
+   * Returns the wrapper scripts of the image's additional commands, keyed by command name. Only
+   * commands whose name is an absolute path are included.
    */
   Map<String, Path> places() {
     Map<String, Path> places = new HashMap<>();

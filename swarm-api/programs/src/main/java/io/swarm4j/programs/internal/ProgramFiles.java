@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
  * Manages the files of a running program: its own writable folder, its mounts, configs and secrets,
  * and its root folder.
  *
- * <p>Paths from this class are put into command lines in place of the paths of a container. A shell
- * would split a path that contains a space, so such a path is replaced by a link below {@code
- * /tmp}. This class is thread-safe, and its methods block.
+ * <p>The program does not run in a container, so container paths in its command line are replaced
+ * by real paths from this class. A shell would split a path that contains a space. Such a path is
+ * therefore replaced by a symbolic link below {@code /tmp}. This class is thread-safe, and its
+ * methods block.
  */
 final class ProgramFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramFiles.class);

@@ -64,8 +64,9 @@ final class ProgramTask implements TaskExtension {
           + " the foreground";
 
   /**
-   * How long a declared port may stay closed before the task's status shows the program's last
-   * output. The interval doubles after each report.
+   * How long to wait for the program to listen on its declared ports before its latest output is
+   * shown in the task's status. The wait doubles each time that the status is updated with new
+   * output.
    */
   private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(1);
 

@@ -233,8 +233,9 @@ final class TaskNetwork {
   void bound(int port, int machinePort, boolean stream, boolean serves) {
     if (shared != null) {
       if (!stream) {
-        // Remove the port from its previous owner only now. The agent does not report closed
-        // sockets, because a datagram may be read after its sender has closed the socket.
+        // Removes the UDP port from the task that had bound it before. The port identifies the
+        // sender of a datagram, and a datagram may be read after its sender has closed the socket.
+        // The Java agent therefore does not report closed sockets, and the entry is kept until now.
         peers.values().forEach(former -> former.datagramPorts.remove(machinePort));
         datagramPorts.put(machinePort, port);
       }

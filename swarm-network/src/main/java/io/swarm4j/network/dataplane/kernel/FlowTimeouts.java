@@ -9,8 +9,9 @@ import java.util.List;
  */
 final class FlowTimeouts {
   /**
-   * The number of seconds for which a half-closed connection may stay silent. The kernel's default
-   * is 60, after which a late reply would no longer be translated back.
+   * The number of seconds for which connection tracking remembers an idle, half-closed TCP
+   * connection. With the kernel's default of 60 seconds, a later reply would miss the reverse
+   * address translation.
    */
   private static final int HALF_CLOSED = 86_400;
 

@@ -11,13 +11,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The nftables table on a host that restricts the traffic from the overlay networks of named scopes
- * (tenants). It identifies that traffic by the incoming bridge, regardless of the source address.
- * The rules do not grow with the number of scopes, and a host without such a network does not have
- * the table.
+ * The nftables table on a host that restricts the traffic that comes from tenants' overlay
+ * networks. The rules recognize this traffic by the bridge on which it arrives, regardless of its
+ * source address. The number of rules does not grow with the number of tenants. A host without a
+ * tenant's network does not have this table.
  *
- * <p>{@link NatTable} isolates all overlay networks from each other. {@link IngressLinks} protects
- * the ingress network, which the scopes share.
+ * <p>Two other classes complete the isolation. {@link NatTable} isolates all overlay networks from
+ * each other, and {@link IngressLinks} protects the ingress network, which all tenants share.
  *
  * @param port the UDP port of VXLAN
  */

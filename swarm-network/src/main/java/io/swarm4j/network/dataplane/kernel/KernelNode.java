@@ -277,8 +277,8 @@ public final class KernelNode {
     Task known = view.task(task.id());
     Node self = view.node(node);
     if (known == null || self == null || !node.equals(known.nodeId())) {
-      // The task is not ready, because the local state does not yet contain its assignment to this
-      // node.
+      // The task is not ready, because this node's copy of the swarm's state does not yet show the
+      // task as assigned to this node.
       return false;
     }
     KernelConfig next = applying;
@@ -402,8 +402,8 @@ public final class KernelNode {
 
   /**
    * Returns a stage that completes once a task can reach services through their virtual addresses,
-   * or after a timeout of a few seconds. The task's program starts slightly earlier, and a
-   * connection that it opens in that interval is lost.
+   * or after a timeout of a few seconds. The task's program starts slightly before the services are
+   * reachable, and a connection that it opens in that interval is lost.
    */
   public CompletionStage<Void> connected(TaskId task) {
     return connected.await(task);
@@ -451,8 +451,9 @@ public final class KernelNode {
 
   /**
    * Returns the networks and the fallback resolver to use for DNS queries from the task's
-   * container. Returns null for an ordinary container, which sees only the networks of its one
-   * task.
+   * container. These settings exist only if the container is shared by several tasks, or its DNS
+   * queries are redirected. For any other container the result is null, and the container can
+   * resolve only the names on its task's networks.
    */
   public @Nullable Outlook outlook(TaskId task) {
     return outlooks.get(task);
@@ -516,9 +517,12 @@ public final class KernelNode {
   }
 
   /**
-   * Repairs the overlay bridges after the Docker Engine has created or removed a network. If an
-   * overlay's bridge has just been removed, the Docker Engine creates a bridge itself. It later
-   * deletes that bridge together with its network, even if the overlay uses the bridge by then.
+   * Repairs the Linux bridges of the overlay networks after the Docker Engine has created or
+   * removed one of its networks.
+   *
+   * <p>If the Docker Engine creates a network just after this node has removed the overlay's
+   * bridge, the engine creates the bridge itself. When the engine later removes that network, it
+   * deletes the bridge too, even if the overlay is using the bridge again.
    *
    * @return a stage that completes once the bridges are intact, or a complete reconfiguration has
    *     been scheduled

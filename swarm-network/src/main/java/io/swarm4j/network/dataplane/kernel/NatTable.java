@@ -516,16 +516,17 @@ record NatTable(
   }
 
   /**
-   * Adds the nft commands that create a load-balancing map from slot numbers to endpoints, and the
-   * chain that uses it. Does nothing if {@code map} is not the name of such a map.
+   * Adds the nft commands that create a load-balancing map and the chain that uses it. The map has
+   * numbered entries, called slots, each of which leads to one endpoint. Does nothing if {@code
+   * map} is not the name of a load-balancing map.
    */
   private void createSlots(String map, List<String> commands) {
     for (Kind kind : Kind.values()) {
       if (kind.hasSlotsIn(map)) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
         String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
-        // By default, no statement is needed to choose a slot, because the round-robin chain of the
-        // address or port has already chosen one.
+        // The nft statement that chooses an entry of the map. It is empty for round-robin
+        // balancing, because the chain of the virtual address or port has already chosen the entry.
         String slot = "";
         if (rest[0].endsWith(RANDOM)) {
           slot = nextSlot("random mod " + rest[0].replace(RANDOM, ""));

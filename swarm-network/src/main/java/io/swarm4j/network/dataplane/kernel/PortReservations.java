@@ -79,9 +79,12 @@ final class PortReservations implements AutoCloseable {
   }
 
   /**
-   * Binds a socket to the port, or returns null if that fails. A port that is published on all
-   * addresses is bound only to the node's address if it is the DNS port, or if the wildcard address
-   * is unavailable, for example because a program listens on 127.0.0.1.
+   * Reserves a published port by binding a socket to it, or returns null if that fails.
+   *
+   * <p>A port that is published on all addresses is normally bound to the wildcard address. In two
+   * cases it is bound to the node's address instead. The first is the DNS port. The second is a
+   * port that cannot be bound to the wildcard address, for example because a program listens on it
+   * at 127.0.0.1.
    */
   private @Nullable NetworkChannel reserve(PublishedPort port) {
     if (port.bind() != null) {

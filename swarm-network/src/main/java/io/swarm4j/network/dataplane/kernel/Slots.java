@@ -29,9 +29,10 @@ final class Slots {
   private Slots() {}
 
   /**
-   * Returns the index of the endpoint for each slot of an nftables load-balancing map, so that the
-   * endpoints get slots in proportion to their weights. The proportions are exact unless the
-   * weights add up to more than {@link #MAX_COUNT}.
+   * Distributes the entries of an nftables load-balancing map among endpoints, in proportion to
+   * their weights. Element {@code i} of the result is the index in {@code weights} of the endpoint
+   * that gets entry {@code i}. The proportions are exact unless the weights add up to more than
+   * {@link #MAX_COUNT}.
    */
   static List<Integer> weighted(List<Integer> weights) {
     long total = weights.stream().mapToLong(Integer::longValue).sum();

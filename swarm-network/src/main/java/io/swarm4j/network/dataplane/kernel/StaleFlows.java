@@ -55,7 +55,11 @@ final class StaleFlows {
 
   private StaleFlows() {}
 
-  /** Returns the nft commands that add the sets and chains to the host's table. */
+  /**
+   * Returns the nft commands that add the sets and chains for redirecting stale UDP flows to the
+   * host's NAT table. A flow is stale if connection tracking still sends it to a removed task, or
+   * to no task at all.
+   */
   static List<String> createInHost() {
     Family family = Family.V4;
     List<String> commands = new ArrayList<>();
@@ -130,7 +134,11 @@ final class StaleFlows {
     return commands;
   }
 
-  /** Returns the nft commands that record the removed endpoints when a task's table changes. */
+  /**
+   * Returns the nft commands that note which endpoints were removed from virtual addresses when a
+   * task's NAT table changes from {@code before} to {@code after}. UDP flows to those endpoints can
+   * then be moved to other endpoints.
+   */
   static List<String> changesInTask(NatTable before, NatTable after) {
     return changes(
         before.family(),

@@ -75,7 +75,8 @@ final class Steering {
     String call = "ct direction original " + called(family) + " " + MARK + " accept";
     commands.addAll(
         family.addChain("route", "steer_output", "output", AFTER_NAT, List.of(call, inward)));
-    // Clear the mark, because the enclosing VXLAN packet would otherwise inherit it.
+    // Clears the packet mark that routes a packet into an overlay network. The VXLAN packet that
+    // encapsulates the packet would otherwise inherit the mark.
     String unmark = "oifname \"s4jb*\" meta mark set meta mark & 0xffffdfff";
     commands.addAll(family.addFilter("unmark", "postrouting", 0, List.of(unmark)));
     return commands;

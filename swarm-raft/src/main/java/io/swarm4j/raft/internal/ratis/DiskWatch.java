@@ -67,10 +67,10 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   /**
-   * Creates the watch and starts checking immediately.
+   * Creates the watch, which immediately starts checking whether the disk has stalled.
    *
-   * @param loop the loop on which the checks run, which is closed together with this watch; no
-   *     other work on it may access the disk
+   * @param loop the loop on which the checks run. It is closed together with this watch. No other
+   *     work on this loop may access the disk, because a stalled disk would then block the checks
    */
   public DiskWatch(Member member, Duration timeout, Loop loop, Findings findings) {
     this.member = member;

@@ -29,8 +29,9 @@ public final class GroupFolders {
   }
 
   /**
-   * Returns the directory of the manager's group, which is the staging directory if the group has
-   * not been moved into place yet.
+   * Returns the storage directory of a Raft group within a manager's directory. A new group is kept
+   * in a staging directory until the manager switches to it. If that staging directory still
+   * exists, it is returned.
    */
   public static Path of(Path directory, UUID group) {
     Path ready = ready(directory, group);

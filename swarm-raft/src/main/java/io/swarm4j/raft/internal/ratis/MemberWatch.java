@@ -26,8 +26,8 @@ public final class MemberWatch implements AutoCloseable {
     void directoryDeleted();
 
     /**
-     * Called when Ratis has closed the local Raft member although the member is still listed in its
-     * own copy of the Raft configuration.
+     * Called when Ratis has closed this manager's Raft server although the manager, according to
+     * its own copy of the Raft configuration, still belongs to the group.
      */
     void closedInGroup();
 

@@ -122,8 +122,8 @@ public final class QuorumCheck {
   }
 
   /**
-   * Queries one peer for its term, with one request in flight at a time. Reads that start during a
-   * request share the next request.
+   * Asks one other manager for its Raft term, with at most one request in flight. All callers that
+   * need the term while a request is in flight wait for the next request, and share its response.
    */
   private final class Peer {
     private final RaftPeerId id;

@@ -75,8 +75,9 @@ public final class ConnectRoutes {
   }
 
   /**
-   * Connects a standalone container to a swarm network, through a new placeholder task that holds
-   * its address. Returns false if the swarm has no such network.
+   * Connects a standalone container to a swarm network. To reserve an address for the container on
+   * that network, this method creates a placeholder task. Returns false if the swarm has no such
+   * network.
    */
   private boolean connect(ObjectNode container, String reference, JsonNode settings) {
     Guests.Wish wish =

@@ -107,8 +107,10 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Records a container's name and id, taken from the engine's inspect response, in the given
-   * placeholder service.
+   * Stores a standalone container's name and id in the placeholder service that holds the
+   * container's swarm network addresses.
+   *
+   * @param container the container engine's inspect response for the container
    */
   void identify(ServiceId service, ObjectNode container) {
     access

@@ -91,8 +91,9 @@ final class Bandwidth {
   }
 
   /**
-   * Sends a body in small pieces, because the channel copies each write. The caller has already
-   * counted the whole body as unsent.
+   * Sends a response body in small pieces, starting at the offset {@code from}. The pieces are
+   * small because the network channel copies the data of each write. The caller has already added
+   * the whole body to this scope's count of unsent bytes.
    */
   private static void send(byte[] body, int from, PacedSink sink) {
     int to = Math.min(body.length, from + SMALL / 4);
@@ -188,8 +189,8 @@ final class Bandwidth {
       whenReady(ready::countDown);
       try {
         while (!ended && !ready.await(1, TimeUnit.SECONDS)) {
-          // Checks every second whether the stream has ended, because the timer that signals
-          // readiness is dropped if the API is closed.
+          // Wakes up every second to check whether the stream has ended. If the Engine API server
+          // is closed, its timers are dropped, so the latch might never be released.
         }
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();

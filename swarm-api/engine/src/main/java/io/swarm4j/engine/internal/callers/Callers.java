@@ -51,10 +51,12 @@ public final class Callers implements AutoCloseable {
   private final AtomicBoolean started = new AtomicBoolean();
 
   /**
-   * Creates the dispatcher. Its periodic checks start with the first request.
+   * Creates a handler for requests that carry a token or a client certificate. The periodic checks
+   * of these credentials start with the first request.
    *
-   * @param access the operators' access to the node and its swarm
-   * @param operator handles the requests of the default scope's administrators, who are operators
+   * @param access gives unrestricted access to the node and its swarm
+   * @param operator handles the requests of callers with full access to the swarm. These callers
+   *     are the administrators of the default scope
    */
   public Callers(
       String name,

@@ -44,7 +44,10 @@ final class RateLimiter {
     return charge(PER_REQUEST, now);
   }
 
-  /** Charges the cost of a successful write request, which delays later requests. */
+  /**
+   * Adds the fixed cost of a successful write request to this token bucket, which may delay later
+   * requests.
+   */
   void wrote(long now) {
     charge(PER_WRITE, now);
   }

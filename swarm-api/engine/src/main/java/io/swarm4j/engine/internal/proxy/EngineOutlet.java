@@ -165,8 +165,9 @@ public final class EngineOutlet implements Outlet {
       if (!found.name().equals(reference) && access.mayMeanEngines("networks", reference)) {
         return false;
       }
-      // The engine has built-in networks with the same names. A request with a scope parameter, as
-      // the CLI sends for services, means the swarm's built-in network.
+      // The swarm and the container engine both have built-in networks, with the same names. A
+      // request refers to the swarm's built-in network only if it has the query parameter "scope",
+      // which the docker CLI sends in commands about services.
       return !BuiltInNetworks.all().contains(found) || !request.query().get("scope", "").isEmpty();
     } catch (SwarmException unknown) {
       return false;

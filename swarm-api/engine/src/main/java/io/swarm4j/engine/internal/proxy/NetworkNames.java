@@ -43,8 +43,9 @@ public final class NetworkNames {
   }
 
   /**
-   * Returns whether the engine's container responses may need rewriting, because containers may
-   * have swarm networks or host-mode ports.
+   * Returns whether the container engine's descriptions of containers may have to be rewritten
+   * before clients see them. This is the case if containers may be attached to swarm networks,
+   * which the engine knows by other names, or may publish ports in host mode.
    */
   boolean areNeeded() {
     return (!view.networks().isEmpty() && AddressPlan.overlays(view).isEmpty())
@@ -52,8 +53,9 @@ public final class NetworkNames {
   }
 
   /**
-   * Adds the engine's names for swarm networks to the {@code network} filter of a container list or
-   * event request.
+   * Returns a container list or event request with its {@code network} filter translated for the
+   * container engine. The engine knows swarm networks by other names than clients do, so the
+   * engine's name is added for each swarm network in the filter.
    */
   public Request forEngine(Request request) {
     Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));

@@ -58,7 +58,8 @@ public final class EngineOnly {
     String why =
         access.isTenant()
             ? "tenants cannot use the Docker Engines of the nodes"
-            // This node has an engine, so the request concerns a container on another node.
+            // If this node has a container engine and still cannot serve the request, the container
+            // must be on another node.
             : access.engine() != null
                 ? "this operation is available only on the Docker Engine of the node that runs the"
                     + " container"

@@ -65,7 +65,8 @@ final class JsonStreams {
       if (!call.version().hasAdditionsOf(56) || !call.query().flag("stream")) {
         return route.apply(call);
       }
-      // Remove the parameter, so that the node's container engine responds with a plain report.
+      // Removes the "stream" parameter, so that the node's container engine responds with a single
+      // prune report. That report is then converted to the streamed format here.
       return route
           .apply(call.with(call.request().withParameter("stream", null)))
           .thenApply(

@@ -243,7 +243,8 @@ public final class NetworkRoutes {
    */
   private CompletionStage<Response> prune(Call call) {
     Filters filters = call.filters("label", "label!", "until");
-    // Skips the swarm's networks on a worker node, which cannot remove them.
+    // Leaves swarm null on a worker node, so that only the container engine's networks are pruned.
+    // A worker cannot remove the swarm's networks.
     Swarm swarm = access.isCutOff() ? null : access.swarm();
     Instant before = before(filters, access.seat().time().now());
     LocalEngine engine = access.engine();

@@ -42,8 +42,9 @@ public final class ReleaseRoutes {
   }
 
   /**
-   * Returns the state from which releases are listed. A caller of the default scope gets the
-   * services of all scopes, because reverse proxies run in the default scope and serve all tenants.
+   * Returns the part of the swarm's state whose services the caller may list. A tenant sees only
+   * its own scope. A caller of the default scope sees all scopes, because reverse proxies run in
+   * the default scope and serve all tenants.
    */
   private View view() {
     return isOfNamedScope() ? access.swarm().view() : Confinement.whole(access.swarm().view());

@@ -26,8 +26,9 @@ import java.util.Map;
  */
 public final class Departures {
   /**
-   * The label of a node that has drained itself before a shutdown. The swarm stores this fact
-   * because the node may not receive the response to its drain request.
+   * The node label that marks a node which has drained itself before a shutdown, so that the drain
+   * can be undone when the node restarts. The node cannot keep track of this itself, because it may
+   * never receive the response to its drain request.
    */
   static final String STOPPED = "swarm4j.drained-until-restart";
 
@@ -103,8 +104,9 @@ public final class Departures {
   }
 
   /**
-   * Returns the spec of a node that has returned from a shutdown. If the node had drained itself,
-   * the drain is undone.
+   * Returns the spec that a node gets when it restarts after a shutdown. If the node had set its
+   * own availability to {@code DRAIN} for the shutdown, the availability becomes {@code ACTIVE}
+   * again.
    */
   static NodeSpec back(NodeSpec spec) {
     Map<String, String> labels = new HashMap<>(spec.labels());

@@ -22,12 +22,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the swarm's failover time, within which tasks move off a lost node, to the longest value
- * with which any manager was started. A shorter time could not be met, because that manager's
- * election timeout is derived from its own value.
+ * Derives the swarm's failover time from the settings with which its managers were started. The
+ * failover time is the limit within which the tasks of a lost node start elsewhere.
  *
- * <p>A swarm without a failover time gets one as soon as all managers have the setting. A rolling
- * restart can therefore introduce or change the failover time.
+ * <p>The longest value of any manager is used. Each manager derives its Raft election timeout from
+ * its own value, so the swarm could not meet a shorter limit. A swarm without a failover time gets
+ * one as soon as all managers have the setting. A rolling restart can therefore introduce or change
+ * the failover time.
  */
 public final class FailoverSettings implements Reconciler {
   /** The engine label in which a node reports its failover setting. */

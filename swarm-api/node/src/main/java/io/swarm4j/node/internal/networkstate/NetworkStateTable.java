@@ -117,8 +117,9 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the topics of the object's old and new version. A topic is a key, usually a network
-     * id, to which worker nodes subscribe in order to receive the object.
+     * Returns the topics that the changed object had before the change or has after it. A topic is
+     * a subscription key, usually a network id. A worker node receives the object if it subscribes
+     * to one of the object's topics.
      */
     Set<NetworkId> topics() {
       Set<NetworkId> topics = new HashSet<>(before == null ? Set.of() : before.topics);

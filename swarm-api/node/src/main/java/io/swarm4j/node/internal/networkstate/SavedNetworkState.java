@@ -75,8 +75,9 @@ public final class SavedNetworkState implements AutoCloseable {
   private static final Duration REST_PER_OBJECT = Duration.ofNanos(200_000);
 
   /**
-   * The revision of the saved state. It is lower than any revision that a manager sends, even a
-   * manager that was restored from a backup.
+   * The revision that is given to the network state that this node saves on disk. It is lower than
+   * any revision that a manager sends, even after a restore from a backup, so a manager's state
+   * always counts as newer.
    */
   private static final long REVISION = 1;
 

@@ -62,8 +62,9 @@ public final class AutolockReconciler {
   }
 
   /**
-   * Checks whether this manager has caught up with the log. The caller must repeat this call
-   * periodically, and it does nothing once the manager has caught up.
+   * Checks whether this manager has caught up with the Raft log, and if so, applies the autolock
+   * setting to the files on disk. Call this method periodically. Once the manager has caught up,
+   * further calls do nothing.
    */
   public void poll() {
     if (!current) {

@@ -154,7 +154,8 @@ public final class RootChange implements Reconciler {
     Authority.Rotation rotation = rotation(tx.cluster());
     if (rotation != null) {
       behind(tx, rotation).stream()
-          // Only a ready node has a session on which to receive the request.
+          // Asks only ready nodes to renew their certificates, because other nodes are not
+          // connected to the leader and could not receive the request.
           .filter(node -> node.status().state() == NodeState.READY)
           .limit(BATCH)
           .forEach(node -> renew.accept(node.id()));

@@ -264,8 +264,8 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /**
-   * Returns the data plane that this process started because the leader was on another machine, or
-   * null if it has not started one.
+   * Returns the data plane that this process runs for its machine, or null if it has not started
+   * one. A process starts such a data plane only when the swarm's leader is on another machine.
    */
   public @Nullable UserSpacePlane plane() {
     return plane.running();

@@ -92,9 +92,10 @@ public final class LeaderCalls implements AutoCloseable {
   }
 
   /**
-   * Reports that the manager at {@code address} has become the leader. Calls that are waiting to
-   * retry are sent to it immediately. Calls that are waiting for another manager are retried after
-   * a short grace period, because that manager may never respond.
+   * Tells this client that the manager at {@code address} has become the leader. Calls that are
+   * pausing before a retry are sent to that manager immediately. Calls that still await a response
+   * from another manager are retried after a short grace period, because the other manager may
+   * never respond.
    */
   public void ledBy(String address) {
     managers.leads(address);

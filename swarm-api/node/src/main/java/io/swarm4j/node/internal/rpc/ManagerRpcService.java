@@ -195,8 +195,8 @@ public record ManagerRpcService(
   }
 
   /**
-   * Removes the caller from the Raft group again if it was demoted or removed while it was being
-   * added.
+   * Undoes the addition of a manager to the Raft group if {@code failure} shows that its node was
+   * demoted or removed from the swarm in the meantime.
    */
   private void takeOutAgain(NodeId caller, @Nullable Throwable failure) {
     if (failure != null && Waiting.cause(failure) instanceof PermissionDeniedException) {

@@ -434,7 +434,7 @@ public final class NodeProtocol {
   public record Greeting(Standing standing, @Nullable NodeId node, @Nullable Claim claim) {}
 
   /**
-   * A member's request to the leader for one of the cluster's manager positions.
+   * A request to become one of the cluster's managers, which a cluster member sends to the leader.
    *
    * @param address the address at which the caller can be reached
    * @param request a PKCS#10 certificate request for the caller's key

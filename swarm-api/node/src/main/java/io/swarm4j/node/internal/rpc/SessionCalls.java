@@ -147,8 +147,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private volatile MonotonicTime lastHeard;
 
     /**
-     * Whether the network state subscription has started, or must no longer start because the call
-     * has ended. This field is accessed only on the manager's loop.
+     * Whether this call has started to send the swarm's network state to the node. The flag is also
+     * set when the call ends, so that sending cannot start afterwards. This field is accessed only
+     * on the manager's loop.
      */
     private boolean subscribed;
 
