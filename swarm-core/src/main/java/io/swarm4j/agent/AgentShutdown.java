@@ -122,8 +122,8 @@ final class AgentShutdown {
   }
 
   /**
-   * Closes the session, stops all tasks without reporting them, and then completes {@code ended}.
-   * See {@link Agent#retire}.
+   * Closes the session with the leader, stops all tasks, and then completes {@code ended}. The
+   * final statuses of the tasks are not sent to the leader. See {@link Agent#retire}.
    */
   void retire(Duration limit, CompletableFuture<Void> ended) {
     leave(true);

@@ -46,8 +46,10 @@ public final class PortMap {
   }
 
   /**
-   * Replaces all mappings for services with the given map from service ports to ports on this
-   * machine.
+   * Replaces all port mappings of services. The mappings of tasks are not affected.
+   *
+   * @param all maps a service's address and port within the swarm to the port on 127.0.0.1 that
+   *     stands for them
    */
   public void openedForServices(Map<Place, Integer> all) {
     ofServices = Map.copyOf(all);

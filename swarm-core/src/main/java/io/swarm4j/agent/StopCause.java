@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Describes why the agent stops a task, and which final status the task gets.
+ * Describes why the agent stops a task, and which final status the task gets. The components {@code
+ * state}, {@code message}, {@code err} and {@code reason} are the fields of that status.
  *
  * @param grace the time between the stop signal and killing the task
- * @param state the task's final state. {@code message}, {@code err} and {@code reason} are the
- *     other fields of its final status
- * @param reported whether the agent reports the final status through its session
+ * @param state the task's final state
+ * @param reported whether the agent sends the final status to the leader over its regular session
  */
 record StopCause(
     Duration grace, TaskState state, String message, String err, Reason reason, boolean reported) {

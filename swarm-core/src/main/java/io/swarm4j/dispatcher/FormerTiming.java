@@ -88,7 +88,8 @@ final class FormerTiming {
   void clusterChanged(Cluster before, Cluster after, Transaction tx) {
     if (!Objects.equals(before.longerBeatsUntil(), after.longerBeatsUntil())
         && before.spec().equals(after.spec())) {
-      // Ignores the change, because it is only the timestamp that this method has stored itself.
+      // Returns early, because the spec is unchanged and only longerBeatsUntil differs. This method
+      // writes that timestamp itself, and must not react to its own write.
       return;
     }
     Duration former = formerLease(before.spec(), after.spec(), tx);
@@ -165,8 +166,10 @@ final class FormerTiming {
   }
 
   /**
-   * Returns how long a node that still uses the swarm's old timeouts may keep running a task under
-   * its lease, or null if the new timeouts already cover that time.
+   * Returns how long the leader must still honor task leases of the old length after the swarm's
+   * timeouts have changed. A node that has not received the change keeps running its tasks for as
+   * long as the old timeouts allow. Returns null if the new timeouts already make the leader wait
+   * long enough.
    */
   private static @Nullable Duration formerLease(
       ClusterSpec before, ClusterSpec after, Transaction tx) {

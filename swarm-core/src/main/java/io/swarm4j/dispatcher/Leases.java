@@ -122,8 +122,9 @@ final class Leases {
   }
 
   /**
-   * Starts to track the lease of a fenced task (one that may run only while it holds a lease). The
-   * task's assignment was just committed and has not been sent to its node yet.
+   * Starts to track the lease of a newly assigned task, if the task is fenced. A fenced task may
+   * run only while its node holds a lease for it. This is called after the assignment was committed
+   * and before it is sent to the node.
    */
   void assigned(State state, Task task) {
     if (writes != null && !leases.containsKey(task.id())) {
@@ -155,11 +156,11 @@ final class Leases {
   }
 
   /**
-   * Records that an agent's session runs a fenced task (a task that may run only while it holds a
-   * lease). Does nothing if the lease has expired or belongs to another node.
+   * Makes an agent's session the holder of a task's lease, which is the time-limited permission to
+   * run the task. Does nothing if the lease has expired or belongs to another node.
    *
-   * <p>A session claims a task by listing the task when it registers or in a status report. Only
-   * the process that received the task can do that.
+   * <p>This is called when the agent lists the task in its registration or in a status report. Only
+   * the agent process that received the task can list it.
    *
    * @return whether this call has made the session the holder of the lease
    */

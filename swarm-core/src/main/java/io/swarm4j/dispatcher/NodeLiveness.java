@@ -431,8 +431,9 @@ final class NodeLiveness {
   }
 
   /**
-   * Marks the nodes that were connected to the previous leader as unknown. Requests another
-   * transaction if this one becomes full.
+   * Sets the state of the nodes that were connected to the previous leader to {@code UNKNOWN}. If
+   * {@code tx} reaches its size limit first, this method requests another transaction for the
+   * remaining nodes.
    */
   void markUnknown(Transaction tx) {
     while (!unmarked.isEmpty() && !tx.isFull()) {

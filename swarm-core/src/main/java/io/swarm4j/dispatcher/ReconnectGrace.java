@@ -113,8 +113,9 @@ final class ReconnectGrace {
   }
 
   /**
-   * Calls {@code giveUp} after the {@code usual} timeout for a node's reconnection, or later while
-   * the leader gives nodes extra time because many are reconnecting at once.
+   * Calls {@code giveUp} when the time for a node to reconnect has run out. That normally happens
+   * after {@code usual}. The call is postponed while the leader extends the timeout because many
+   * nodes are reconnecting at once.
    *
    * @param node the awaited node, or null if the timeout applies to all nodes
    */
@@ -132,7 +133,10 @@ final class ReconnectGrace {
         });
   }
 
-  /** Resets the extra time that nodes get to reconnect, when this manager loses leadership. */
+  /**
+   * Cancels the extension of the reconnection timeout and forgets the awaited nodes. This is called
+   * when this manager loses leadership.
+   */
   void end() {
     awaited.clear();
     until = MonotonicTime.now(loop);

@@ -78,8 +78,8 @@ public record Cluster(
   }
 
   /**
-   * Creates a cluster object at the latest feature level, for a swarm whose heartbeat period was
-   * never shortened.
+   * Creates a cluster object at the latest feature level. The object records no transition period
+   * in which nodes may still use an earlier, longer heartbeat period.
    *
    * @param id the id of the swarm
    * @param meta the version and timestamps of this object

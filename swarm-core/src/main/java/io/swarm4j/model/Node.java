@@ -229,7 +229,7 @@ public record Node(
     }
 
     /**
-     * Creates the status of a manager whose log has no network address.
+     * Creates the status of a manager that has no address for Raft replication.
      *
      * @param leader whether this manager is the leader
      * @param reachable whether the leader can reach this manager

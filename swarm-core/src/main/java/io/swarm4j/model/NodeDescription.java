@@ -170,7 +170,8 @@ public record NodeDescription(
   }
 
   /**
-   * Creates the description of a node that reports neither its images nor its host's networks.
+   * Creates the description of a node that reports neither the images that it can run nor the
+   * subnets that its host uses outside the swarm.
    *
    * @param hostname the host name of the node
    * @param platform the operating system and processor architecture

@@ -29,8 +29,9 @@ final class PlacementConflicts {
     }
     for (int i = 0; i < affinities.size() && !nears.isEmpty(); i++) {
       Affinity apart = affinities.get(i);
-      // Finds the near rule that conflicts with this apart rule. A near rule that requires the same
-      // node conflicts whatever the attribute is, because tasks on one node share all attributes.
+      // Looks for a NEAR rule that contradicts this rule, in case this is an APART rule for the
+      // same target service. The NEAR rule must have the same node attribute, such as the zone, or
+      // must require the same node. Tasks on the same node share all attributes.
       Affinity near =
           nears.getOrDefault(
               key(apart.service(), apart.attribute()),

@@ -488,11 +488,12 @@ public record Service(
   }
 
   /**
-   * {@return an equal service that reuses the spec instances of an earlier snapshot wherever they
-   * are equal} This saves memory on a replica, which decodes each snapshot from the log and would
-   * otherwise hold several copies of each spec.
+   * {@return an equal service that shares spec instances with an earlier copy of the service} Each
+   * spec that is equal in both copies is taken from {@code earlier}. This saves memory on a manager
+   * that decodes every new copy of the service from the replicated log, and would otherwise hold
+   * the same spec several times.
    *
-   * @param earlier an earlier snapshot of the same service
+   * @param earlier an earlier copy of the same service
    */
   public Service sharingSpecsOf(Service earlier) {
     List<SpecRevision> shared = new ArrayList<>(history.size());

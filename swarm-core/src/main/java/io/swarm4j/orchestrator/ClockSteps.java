@@ -52,8 +52,9 @@ final class ClockSteps {
   private final ArrayDeque<Period> past = new ArrayDeque<>();
 
   /**
-   * Maps each future timestamp that an earlier leader has left to the time when this leader first
-   * read it.
+   * Maps each stored timestamp that lies in the future to the time when this leader first read it.
+   * Such a timestamp comes from an earlier leader whose clock was ahead. A wait that starts at the
+   * timestamp is measured from the mapped time instead.
    */
   private final Map<Instant, MonotonicTime> ahead = new LinkedHashMap<>();
 

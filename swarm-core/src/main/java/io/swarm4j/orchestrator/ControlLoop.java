@@ -177,7 +177,9 @@ public final class ControlLoop implements AutoCloseable {
       return;
     }
     if (store.inFlight() >= MAX_IN_FLIGHT) {
-      return; // Does nothing now, because the next commit schedules another iteration.
+      // Skips this iteration, because too many transactions await their commit. The next commit
+      // schedules another iteration.
+      return;
     }
     again = false;
     steps.check();
@@ -414,7 +416,10 @@ public final class ControlLoop implements AutoCloseable {
 
   /** A request or internal write whose caller waits for the transaction to be committed. */
   private interface Outcome {
-    /** Called after the last write of the transaction, before the commit. */
+    /**
+     * Called at the end of an iteration of the control loop, after the last write to {@code tx} and
+     * before its commit.
+     */
     default void turnEnds(Transaction tx) {}
 
     void answer();

@@ -119,9 +119,11 @@ final class GlobalMoves {
   }
 
   /**
-   * Checks whether a task of the service is starting on an eligible node. If no task on an eligible
-   * node serves traffic yet, a task that is blocked also counts, unless it is waiting for an
-   * address.
+   * Checks whether a task of the global service is starting on a node where it may stay. Tasks that
+   * must leave other nodes keep running while this is true.
+   *
+   * <p>If no task that may stay serves traffic yet, a blocked task also counts as starting. A task
+   * that is waiting for an IP address never counts.
    */
   private static boolean isArriving(State state, Service service) {
     boolean served = false;

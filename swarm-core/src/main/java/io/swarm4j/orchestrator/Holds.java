@@ -46,8 +46,9 @@ final class Holds {
   }
 
   /**
-   * Returns a copy of the service that retries an update which failed while it was waiting for jobs
-   * or canaries. Jobs that have already completed do not run again.
+   * Returns a copy of the service in which a failed update is started again. This applies to an
+   * update that failed before it replaced any task, while it was waiting for its jobs or canaries.
+   * Jobs that have already completed do not run again.
    */
   static Service resumed(Transaction tx, Service service) {
     Hold hold = Objects.requireNonNull(service.hold());

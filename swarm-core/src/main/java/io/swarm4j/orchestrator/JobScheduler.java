@@ -148,8 +148,9 @@ public final class JobScheduler implements Reconciler {
   }
 
   /**
-   * Checks whether a job's schedule has been processed up to a time that is more than a minute in
-   * the future. This means that the clock was wrong earlier, or is wrong now.
+   * Checks whether the job's stored schedule position is more than a minute in the future. The
+   * position is the time up to which the job's scheduled runs have been handled. It can be in the
+   * future only if the clock was wrong earlier, or is wrong now.
    */
   private static boolean isAhead(Transaction tx, Service service, Instant now) {
     Instant upTo = JobWrites.status(tx, service).scheduledUpTo();

@@ -40,8 +40,9 @@ public final class LocalData {
   }
 
   /**
-   * Returns the node that has the volume data of a slot if the slot's next task must run on that
-   * node. Otherwise returns null.
+   * Returns the node on which the next task of a slot must run, because the slot's volume data is
+   * on that node. Returns null if the task is not tied to a node in this way. A slot is a replica
+   * position such as {@code db.1}.
    */
   public static @Nullable NodeId onlyHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {

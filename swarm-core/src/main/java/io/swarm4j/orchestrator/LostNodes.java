@@ -208,7 +208,8 @@ final class LostNodes {
   }
 
   /**
-   * Counts the replacement of a task on a down node against the limit of simultaneous replacements.
+   * Records that {@code successor} replaces a task on the given node, if that node is down. The
+   * cluster limits how many such replacements may be in progress at once.
    */
   void moves(Transaction tx, NodeId node, @Nullable Task successor) {
     Node from = tx.node(node);

@@ -23,13 +23,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts prepared tasks once their restart delay has passed and their predecessors in the slot have
- * terminated.
+ * Starts a replacement task once its restart delay has passed and the earlier tasks in its slot
+ * have terminated. The task's node has already prepared the task by then.
  *
- * <p>If a predecessor on a reachable node does not terminate, the new task waits for the
- * predecessor's stop grace period plus one minute, and then starts anyway. One stuck task thus
- * cannot block its slot, but two tasks may briefly overlap. A fenced predecessor is awaited without
- * a timeout (see {@link FenceGate}).
+ * <p>If an earlier task on a reachable node does not terminate, the new task waits for that task's
+ * stop grace period plus one minute, and then starts anyway. One stuck task thus cannot block its
+ * slot, but two tasks may briefly overlap. The tasks of a fenced service must never overlap, so
+ * their wait has no timeout. See {@link FenceGate}.
  *
  * <p>This class owns the waiting tasks and their timers, which {@link RestartSupervisor} rebuilds
  * from the state on a new leader. It is confined to the leader's loop.
@@ -52,7 +52,10 @@ final class PendingStarts {
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  /** The delay and the predecessors that a prepared task must wait for before it may start. */
+  /**
+   * The conditions for starting one task that its node has already prepared. The restart delay must
+   * have passed, and the earlier tasks in the same slot must have terminated.
+   */
   static final class Start {
     private final TaskId task;
     private final Instant since;

@@ -71,8 +71,9 @@ public final class Preemption implements Reconciler {
   public interface Search {
 
     /**
-     * Returns the smallest set of tasks on one node that must stop for {@code task} to fit, or an
-     * empty list if there is no such set. Among sets of equal size, lower priorities are preferred.
+     * Returns the smallest set of running tasks that must stop so that their node has room for
+     * {@code task}. All tasks of the set are on the same node. Among sets of equal size, tasks with
+     * lower priorities are preferred. Returns an empty list if there is no such set.
      *
      * @param mayEnd checks whether all tasks in a list may be stopped together
      * @param priority returns the priority of a task

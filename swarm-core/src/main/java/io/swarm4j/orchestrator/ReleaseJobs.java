@@ -138,8 +138,8 @@ final class ReleaseJobs {
         continue;
       }
       Service job = find(tx, service, name);
-      // Lowers the number of the first run that counts if necessary, because a job that was removed
-      // and created again numbers its runs from 1.
+      // Only runs of the job from number "from" on can satisfy this update. Lowers that number if
+      // the job was removed and created again, because the new job numbers its runs from 1.
       int from = first.merge(name, nextRun(job), Math::min);
       Hold noted = hold.withJobs(first, completed);
       if (job == null || !job.spec().mode().isJob()) {

@@ -199,7 +199,10 @@ final class Rollout {
         && (policy.parallelism() == 0 || busy < policy.parallelism());
   }
 
-  /** Starts the progress deadline and the first replacements. */
+  /**
+   * Starts replacing the first tasks. If the update policy has a progress deadline, this also
+   * starts the timer that fails the roll-out when it makes no progress for that long.
+   */
   void start(Transaction tx) {
     limitPauses();
     step(tx);

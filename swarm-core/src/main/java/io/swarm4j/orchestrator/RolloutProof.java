@@ -33,8 +33,9 @@ final class RolloutProof {
   }
 
   /**
-   * Checks whether a task is a leftover from before the current roll-out. Such a task has an
-   * earlier spec version, and is being stopped, has failed or has been replaced.
+   * Checks whether a task is a leftover from before the current roll-out. A leftover has an earlier
+   * spec version than the service. In addition, it must have been ordered to stop, have failed, or
+   * have been replaced.
    */
   private static boolean isPast(State state, Service service, Task task) {
     if (service.updateStatus() == null || task.specVersion() >= service.specVersion()) {

@@ -412,9 +412,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns a copy of the service with a new spec that supersedes any unfinished roll-out,
-   * including one that is still waiting for jobs, canaries or approval. The replaced spec becomes
-   * the rollback target only if its roll-out completed.
+   * Returns a copy of the service with a new spec. The new spec supersedes any unfinished roll-out,
+   * even if that roll-out is still waiting for jobs, canaries or approval.
+   *
+   * <p>The replaced spec becomes the target of a later rollback only if it was rolled out
+   * completely. Otherwise the service keeps its earlier rollback target.
    */
   private static Service revise(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = RolloutLog.superseded(withSpec(tx, service, spec), tx.now());

@@ -70,7 +70,10 @@ public final class Updater implements Reconciler {
   /** The services whose roll-out cannot start, because no node could run a new task. */
   private final Set<ServiceId> blocked = new LinkedHashSet<>();
 
-  /** The progress deadlines that are already scheduled for blocked roll-outs. */
+  /**
+   * The timeouts that are already scheduled for roll-outs that cannot start because no node
+   * qualifies. The set prevents a timeout from being scheduled twice.
+   */
   private final Set<Wait> limited = new HashSet<>();
 
   private final Rollout.Outcome outcome = new Outcome();

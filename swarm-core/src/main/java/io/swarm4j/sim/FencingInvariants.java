@@ -27,8 +27,9 @@ final class FencingInvariants {
   private final Set<TaskId> unguarded = new HashSet<>();
 
   /**
-   * Identifies a slot that must never run two tasks at once. It uses the service's name, so it
-   * stays the same when the service is removed and created again.
+   * Identifies a replica position, such as {@code web.2}, that must never run two tasks at once.
+   * The service is identified by name, so the key stays the same when the service is removed and
+   * created again.
    */
   private record Slot(String scope, String service, SlotKey key, int iteration) {}
 

@@ -134,9 +134,11 @@ final class ReleasesStory extends Story {
   }
 
   /**
-   * Adds a step that updates a service to a new image. In most cases it also adds leader faults,
-   * one of which strikes when the update reaches a random stage (jobs, canaries, waiting for
-   * promotion, or failed).
+   * Adds a scenario step that updates a service to a new image.
+   *
+   * <p>With a probability of 60%, this method also adds two losses of the leader. One occurs at a
+   * random time. The other occurs when the update reaches a randomly chosen stage: running jobs,
+   * running canaries, waiting for promotion, or failed.
    */
   private void release(String name, String image) {
     update(name, "release " + image, Scenarios.image(image));

@@ -49,8 +49,8 @@ final class RollbacksLeadToWhatWorked implements Invariant {
     if (!isOpen(before)) {
       good.add(release(before.spec()));
     }
-    // While an update waits for jobs, canaries or approval, counts the spec before it as working,
-    // even if that spec still has tasks left to replace.
+    // An update may be waiting for jobs, canaries or approval. In that case, accepts the spec from
+    // before the update as a rollback target, even if its own roll-out had not replaced all tasks.
     if (after.hold() != null) {
       good.add(release(after.stable().spec()));
     }

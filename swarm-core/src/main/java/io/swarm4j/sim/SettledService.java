@@ -219,8 +219,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
 
   /**
    * Checks that a task has the latest version of each of its secrets and configs. An older version
-   * is acceptable only if the task was created before the latest one and its reference ignores
-   * changes.
+   * is accepted only if the task was created before the latest version, and the service uses {@link
+   * ChangePolicy#NONE} for that secret or config.
    */
   private void checkPayloads(Task task) {
     ContainerStatus container = task.status().container();
@@ -287,8 +287,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     Task last = Takeovers.last(tasks);
     return last.desiredState() == TaskState.SHUTDOWN
         && endedByItself(last)
-        // Ignores a task that exited under an outdated spec, because the current spec may still
-        // work.
+        // The slot may stay empty only if its last task ran the current spec. A task with an
+        // outdated spec must be replaced, because the current spec may still work.
         && isUpToDate(last);
   }
 

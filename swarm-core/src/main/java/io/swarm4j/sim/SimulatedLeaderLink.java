@@ -29,9 +29,12 @@ record SimulatedLeaderLink(SimulatedCluster cluster, SimulatedMachine machine, L
   }
 
   /**
-   * Returns a future that completes once {@code reader} has applied everything that is committed
-   * now, and no sooner than one round trip to the leader. The future fails if no leader is
-   * reachable or the reader does not catch up within about a second.
+   * Simulates a Raft read index request from the manager {@code reader} to the leader. The returned
+   * future completes once {@code reader} has applied everything that is committed now. This takes
+   * at least one round trip to the leader.
+   *
+   * <p>The future fails if no leader is reachable, or if {@code reader} does not catch up within
+   * about a second.
    */
   CompletableFuture<Void> readIndex(Manager reader) {
     CompletableFuture<Void> done = new CompletableFuture<>();

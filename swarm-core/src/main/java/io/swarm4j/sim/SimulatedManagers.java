@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Connects a machine's agent to the leader over the simulated network.
  *
  * <p>The record itself has no mutable state. Each connection owns a channel in each direction and a
- * session at the leader's dispatcher, and all run on the simulation's single thread. The leader is
- * looked up directly instead of being discovered through other managers, and messages are passed as
- * objects, so neither redirection nor serialization is exercised.
+ * session at the leader's dispatcher. All connections run on the simulation's single thread.
  *
- * @param connected returns false once another process has replaced this agent
+ * <p>The simulation does not test redirection to the leader, because the leader is looked up
+ * directly. It does not test serialization either, because messages are passed as objects.
+ *
+ * @param connected returns whether this agent is still the machine's current agent, and has not
+ *     been replaced by a new agent process
  * @param wire observes each message that arrives at the machine, just before the agent receives it
  */
 record SimulatedManagers(

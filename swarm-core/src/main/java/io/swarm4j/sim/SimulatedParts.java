@@ -34,12 +34,13 @@ public interface SimulatedParts {
   default void bootstrap(Transaction tx, Ids ids) {}
 
   /**
-   * Returns whether the leader may store an object that a follower has forwarded, although the
-   * follower prepared the write on an older state. If not, the follower runs its request again. The
-   * default is false.
+   * Returns whether the leader may store an object that a follower has forwarded. This is asked
+   * when the state has changed since the follower computed the object. If the result is false, the
+   * follower runs its request again. The default implementation returns false.
    *
-   * @param newest the leader's state, in which the object is still as the follower read it
-   * @param written the object that the follower wrote
+   * @param newest the leader's current state. The object itself has not changed there since the
+   *     follower read it
+   * @param written the object that the follower wants to store
    */
   default boolean readmits(State newest, StoreObject written) {
     return false;
@@ -75,8 +76,8 @@ public interface SimulatedParts {
   }
 
   /**
-   * Returns the loop that a machine's agent uses, which also provides its clocks. By default it
-   * returns {@code loop}.
+   * Returns the event loop on which a simulated machine's agent runs. The agent also reads its
+   * clocks from that loop. The default implementation returns {@code loop}.
    */
   default Loop agentLoop(String machine, Loop loop) {
     return loop;
@@ -91,8 +92,8 @@ public interface SimulatedParts {
   }
 
   /**
-   * Returns whether waiting for the service would report convergence in the given state and at the
-   * given time. The default is false.
+   * Returns whether a client that waits for the service would be told that it has converged, given
+   * this state and time. The default implementation returns false.
    */
   default boolean isConverged(View view, Service service, Instant now) {
     return false;

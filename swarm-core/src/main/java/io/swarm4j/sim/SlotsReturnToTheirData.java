@@ -131,7 +131,10 @@ final class SlotsReturnToTheirData implements Invariant {
     return Objects.requireNonNull(task.nodeId());
   }
 
-  /** Returns the node-local volumes of a task whose name is the same for all tasks of its slot. */
+  /**
+   * Returns the node-local volumes that a task shares with the earlier and later tasks of its slot.
+   * A volume is left out if its name contains a template placeholder other than the slot number.
+   */
   private static List<Data> dataOf(State state, Task task) {
     if (!(task.slot() instanceof SlotKey.Numbered slot) || slot.number() >= MAX_SLOTS) {
       return List.of();

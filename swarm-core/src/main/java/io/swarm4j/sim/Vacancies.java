@@ -76,8 +76,8 @@ record Vacancies(State state, Service service) {
   }
 
   /**
-   * Returns whether a slot may use the node. A slot is bound to one node if its service is global
-   * or requires its local data.
+   * Returns whether a task of the given slot may run on the node. A slot of a global service is
+   * tied to one node. So is a slot whose tasks must run on the node that has their volume data.
    */
   private boolean isOpenTo(SlotKey slot, ServiceSpec spec, NodeId node) {
     if (slot instanceof SlotKey.OnNode on) {

@@ -15,10 +15,11 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Checks each assignment (a task with everything needed to run it) just before a simulated node
- * acts on it. The assignment must be meant for that node, and must carry only secrets and configs
- * that the task's spec refers to. If the assignment stops a task, that task must no longer receive
- * new connections.
+ * Checks each task assignment from the leader just before a simulated node acts on it.
+ *
+ * <p>The assignment must be meant for that node. It must carry only the secrets and configs that
+ * the task's spec refers to. If the assignment stops a task, that task must no longer receive new
+ * connections.
  *
  * @param breach receives the name of each violated invariant and a description of the violation
  */

@@ -99,8 +99,9 @@ public final class Confinement {
   }
 
   /**
-   * Returns a view that is confined to the same scope but shows the nodes in full, for evaluating
-   * where tasks may run. Callers must not expose these nodes to a tenant.
+   * Returns a copy of a tenant's view in which the nodes have all their details. A tenant normally
+   * sees only an outline of each node, which is not enough to evaluate where tasks may run. Callers
+   * must not expose the detailed nodes to a tenant.
    */
   public static View withNodes(View view) {
     return view.rule().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;

@@ -23,7 +23,7 @@ public final class FollowedState implements AutoCloseable {
   private volatile View view = View.EMPTY;
   private @Nullable Following source;
 
-  /** The revision of the manager's state with which the local copy is up to date. */
+  /** The revision of the manager's state that the local copy reflects. */
   private long known;
 
   /** Returns the latest state. */

@@ -201,8 +201,9 @@ final class TaskTable implements TaskIndex {
             onNode.put(node, editor.freeze());
           }
         });
-    // Closes the editors, so that the next savepoint has to freeze only the services and nodes that
-    // are written after this savepoint.
+    // Discards the mutable editors of the per-service and per-node maps, whose contents were just
+    // saved. The next savepoint then has to save only the services and nodes that are written from
+    // now on.
     openSlots.clear();
     openNodes.clear();
     lastService = null;

@@ -94,8 +94,11 @@ final class LogReading implements LogSubscription {
   }
 
   /**
-   * Opens the logs of all matching tasks in the given state. This method is called again with a new
-   * watch if the previous watch was lost. It must be called on the loop.
+   * Opens the logs of all tasks in {@code view} that this subscription selects. This method must be
+   * called on the loop. It is called again if the watch on the swarm's state was lost and had to be
+   * replaced.
+   *
+   * @param newWatch the watch that reports later changes of the state
    */
   void begin(View view, AutoCloseable newWatch) {
     watch = newWatch;

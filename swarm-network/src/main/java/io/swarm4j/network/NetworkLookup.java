@@ -102,10 +102,12 @@ public final class NetworkLookup {
   }
 
   /**
-   * Returns whether the swarm would allocate the addresses of a network with this spec.
+   * Returns whether the swarm allocates the IP addresses of a network with this spec, instead of
+   * leaving them to each node.
    *
-   * <p>A user-created network with the driver {@code bridge} counts as a swarm network. Stack files
-   * written for a single engine use that driver when they just want a network of their own.
+   * <p>The result is true for a user-created network with the driver {@code bridge}, which is
+   * treated as a swarm-wide network. Compose files that were written for a single engine name that
+   * driver when they just need a private network.
    */
   public static boolean hasAddresses(NetworkSpec spec) {
     return !NODE_LOCAL.contains(spec.driver())

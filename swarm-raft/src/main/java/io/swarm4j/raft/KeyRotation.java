@@ -55,8 +55,8 @@ final class KeyRotation {
     KeyRing next = keyIn(entry, seal);
     KeyRing present = vault.ring();
     if (next.newest() != present.newest() + 1) {
-      // Ignores the key, because it is already active or a concurrent key rotation was applied
-      // first.
+      // Ignores the key in this log entry, because it is not the direct successor of the current
+      // key. Either it is already active, or a concurrent key rotation was applied first.
       return false;
     }
     vault.store(present.and(next));

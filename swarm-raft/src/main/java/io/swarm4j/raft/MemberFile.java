@@ -111,7 +111,9 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
               String.join(" ", founders),
               String.valueOf(featureLevel),
               "");
-      SafeFile.write( // Earlier versions read the lines by position, so the checksum comes last.
+      // Puts the checksum on the last line, because earlier versions of Swarm4J identify the other
+      // lines by their position.
+      SafeFile.write(
           directory.resolve(NAME),
           (text + TextChecksum.line(text)).getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {

@@ -93,8 +93,9 @@ public final class RaftRecovery {
           GroupFolders.ready(plan.directory(), group),
           StandardCopyOption.ATOMIC_MOVE);
       SafeFile.syncDirectory(plan.directory());
-      // Writing the member file commits the recovery. If the process stops after that, the next
-      // start moves the directories into place.
+      // Commits the recovery by writing the new Raft group's id to the member file. If the process
+      // stops after this write, the next start finishes replacing the old group's directory with
+      // the new group's directory.
       new MemberFile(plan.survivor(), group, List.of(plan.survivor())).write(plan.directory());
       GroupFolders.tidy(plan.directory(), group);
       FileTrees.delete(workshop);

@@ -23,8 +23,9 @@ public record RaftTls(
     Function<X509Certificate, BooleanSupplier> standing) {
 
   /**
-   * Creates a configuration that does not recheck a peer's membership after its certificate has
-   * been accepted.
+   * Creates a configuration that trusts a peer for as long as its connection lasts. After the
+   * peer's certificate has been accepted, there is no further check that the peer is still a
+   * manager.
    */
   public RaftTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
     this(keys, trust, certificate -> () -> true);

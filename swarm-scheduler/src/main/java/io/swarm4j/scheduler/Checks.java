@@ -21,8 +21,7 @@ final class Checks {
   static final int PASS = -1;
 
   /**
-   * The result that the filter checks return for an index of the {@link NodeTable} at which there
-   * is no node.
+   * The result of evaluating the placement filters for an unused index of the {@link NodeTable}.
    */
   static final int ABSENT = -2;
 

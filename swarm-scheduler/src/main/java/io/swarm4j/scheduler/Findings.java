@@ -46,8 +46,8 @@ final class Findings {
   private final Map<Long, Finding> memoryShortages = new HashMap<>();
 
   /**
-   * The cached reasons for rejecting a node because it violates a placement rule, keyed by rule and
-   * then by {@link Rule#place}.
+   * Caches the explanations of why placement rules reject nodes. The outer key is the rule. The
+   * inner key comes from {@link Rule#place}, and is equal for nodes that get the same explanation.
    */
   private final Map<Rule, Map<Integer, Finding>> rules = new HashMap<>();
 

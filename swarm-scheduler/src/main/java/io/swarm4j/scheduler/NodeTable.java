@@ -116,8 +116,8 @@ final class NodeTable {
   }
 
   /**
-   * Returns a node's index (slot) in this table, and allocates an index if the node is not known
-   * yet.
+   * Returns the index of a node in this table's arrays, and allocates an index if the node is not
+   * known yet. This class calls such an index a slot.
    */
   int claimSlot(NodeId id) {
     Integer known = slots.get(id);

@@ -42,8 +42,10 @@ final class Remedies {
   }
 
   /**
-   * Derives the remedy that would remove all reasons for which a node was rejected, and adds it to
-   * the candidate remedies.
+   * Computes the changes that would make one rejected node accept the task, and records them as a
+   * possible remedy. Only the cheapest remedy is kept for each combination of rejecting filters.
+   *
+   * @param objections all reasons for which the scheduler rejected the node
    */
   void add(Objections objections) {
     int cost = 0;

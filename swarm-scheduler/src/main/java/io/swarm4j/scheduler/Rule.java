@@ -67,8 +67,10 @@ abstract class Rule {
   }
 
   /**
-   * Returns a cache key for the reason why this rule rejects a node. Nodes with the same key get
-   * the same result from {@link #finding}.
+   * Returns the key under which the result of {@link #finding} can be cached for a node. Nodes with
+   * the same key are rejected with the same explanation.
+   *
+   * @param slot the node's index in the {@link NodeTable}
    */
   int place(int slot) {
     throw new IllegalStateException("never refuses");

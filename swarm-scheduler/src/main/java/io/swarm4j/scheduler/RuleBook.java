@@ -30,7 +30,10 @@ final class RuleBook {
   private final Function<String, Topology> topologies;
   private final ClusterModel.Listener listener;
 
-  /** The task groups of each service, keyed by scope and service name, oldest group first. */
+  /**
+   * The task groups of each service, keyed by scope and service name. A group consists of the tasks
+   * of one spec version. Each list has the oldest group first.
+   */
   private final Map<String, List<TaskGroup>> named = new HashMap<>();
 
   /**
@@ -146,8 +149,9 @@ final class RuleBook {
   }
 
   /**
-   * Returns the service with the given name, or null if it has no task group. If a removed service
-   * with the same name still has tasks, returns the newer service.
+   * Returns the service with the given name, or null if the scheduler tracks no tasks of such a
+   * service. A removed service that still has tasks can have the same name as a newer service. In
+   * that case, the newer service is returned.
    */
   private @Nullable ServiceUsage service(String name) {
     List<TaskGroup> groups = named(name);

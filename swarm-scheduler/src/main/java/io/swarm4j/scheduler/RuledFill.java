@@ -124,8 +124,9 @@ final class RuledFill implements NodeSelector {
   }
 
   /**
-   * A set of nodes that are equivalent for placement. They have the same values for all spread
-   * preferences, and the same results for all rules that apply to a group of nodes such as a zone.
+   * A set of nodes that have equal values for all attributes, such as the zone, that the placement
+   * rules and spread preferences refer to. A rule about such an attribute gives the same result for
+   * all these nodes, so it is evaluated once for the whole set.
    */
   private static final class Cell {
     private final NodeHeap nodes;

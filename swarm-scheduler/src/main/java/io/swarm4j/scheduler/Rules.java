@@ -32,7 +32,8 @@ final class Rules {
   /**
    * Creates a set of placement rules.
    *
-   * @param involved the services whose tasks affect the results of these rules
+   * @param involved the services whose task locations determine whether a node satisfies these
+   *     rules
    */
   Rules(List<Rule> all, List<ServiceUsage> involved, boolean inAffinityGroup) {
     this.inAffinityGroup = inAffinityGroup;

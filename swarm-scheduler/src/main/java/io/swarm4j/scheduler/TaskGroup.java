@@ -74,7 +74,10 @@ final class TaskGroup {
    */
   final boolean simple;
 
-  /** The number of this group's tasks that are waiting for a node or hold resources on one. */
+  /**
+   * The number of tasks of this service and spec version that are waiting for a node or hold
+   * resources on a node.
+   */
   int users;
 
   @Nullable FailureLog failures;
@@ -170,8 +173,10 @@ final class TaskGroup {
   }
 
   /**
-   * Returns the number of this group's recent failures on a node, or 0 if there are too few to
-   * affect the node's rank.
+   * Returns how many tasks of this group have recently failed on a node. Returns 0 if the failures
+   * are too few for the scheduler to prefer other nodes.
+   *
+   * @param slot the node's index in the {@link NodeTable}
    */
   int weighingFailures(int slot) {
     return failures == null ? 0 : failures.weighing(slot);

@@ -273,8 +273,8 @@ final class WaitingTasks {
   }
 
   /**
-   * Returns the next task whose status must be updated with the reason for waiting, and advances
-   * past it.
+   * Returns the next waiting task whose status does not yet say why no node accepts it. The caller
+   * must update that status, because the next call returns the following task.
    */
   TaskId nextUntold() {
     return ids[told++];

@@ -130,8 +130,8 @@ final class ContainerLogReading implements AutoCloseable {
   }
 
   /**
-   * Returns whether this reading is closed. This method must not take a lock, because the stream
-   * calls it while holding its own lock, which {@link #close} needs.
+   * Returns whether {@link #close} has been called. This method must not take a lock. The log
+   * stream calls it while holding the stream's own lock, which {@link #close} also needs.
    */
   private boolean isClosed() {
     return closed;

@@ -519,9 +519,9 @@ final class DockerContainer extends SteppedContainer {
   }
 
   /**
-   * Ends the task because another client has removed its container, so the real exit code is
-   * unknown. This does nothing for a container that has not started yet, because the start step
-   * creates it again.
+   * Ends the task because another client of the engine has removed the task's container. The
+   * container's real exit code is unknown in that case. Does nothing if the container had not
+   * started yet, because starting the task then creates a new container.
    */
   void gone(@Nullable String which) {
     if (!awaitsStart && Objects.equals(which, id) && ended.compareAndSet(false, true)) {

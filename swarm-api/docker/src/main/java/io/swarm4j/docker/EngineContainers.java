@@ -71,7 +71,9 @@ final class EngineContainers {
     this.socket = socket;
   }
 
-  /** Returns all containers that have the owner's label, in any state, newest first. */
+  /**
+   * Returns all containers that are labeled as belonging to this node, in any state, newest first.
+   */
   List<Container> all() {
     return engine
         .calls()

@@ -287,8 +287,9 @@ final class GuestContainer implements Container {
       Ip server = serverOfNode(found);
       asksEngine = server == null;
       if (pid == 0 && "created".equals(found.getState().getStatus())) {
-        // Starts watching for the container's process now, because newer Docker Engines report a
-        // start only just before the program runs.
+        // Starts polling for the container's process now, because its DNS queries must be
+        // redirected before its program runs. Newer Docker Engines report the start only just
+        // before the program runs, which leaves too little time.
         expectStart();
       }
       return kernel.joined(task, pid, own, server);

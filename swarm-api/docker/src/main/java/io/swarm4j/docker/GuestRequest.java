@@ -82,7 +82,11 @@ final class GuestRequest {
         .anyMatch(each -> each.address().equals(endpoint.address()));
   }
 
-  /** Returns the client's endpoint settings with the addresses that the swarm has assigned. */
+  /**
+   * Returns the network endpoint settings to send to the engine for a standalone container. These
+   * are the settings {@code asked} from the Docker client's request, plus the addresses that the
+   * swarm has assigned.
+   */
   static ObjectNode in(NetworkEndpoint endpoint, JsonNode asked) {
     ObjectNode config = asked instanceof ObjectNode given ? given : JSON.createObjectNode();
     if (config.path("DriverOpts") instanceof ObjectNode options) {

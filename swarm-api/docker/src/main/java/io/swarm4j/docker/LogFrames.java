@@ -62,8 +62,9 @@ abstract class LogFrames extends EngineStream<Frame> {
   }
 
   /**
-   * Delivers the buffered long lines that may be complete although they lack a line terminator.
-   * This is called when no further bytes have arrived.
+   * Delivers the buffered long lines that appear to be complete. This is called when the stream
+   * pauses. The {@code local} log driver omits the terminator of a line that it has split into
+   * pieces, so only a pause shows that such a line has ended.
    */
   final void endLines() {
     synchronized (unfinished) {

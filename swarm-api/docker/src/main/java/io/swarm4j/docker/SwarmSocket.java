@@ -147,8 +147,8 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   /**
-   * Returns whether a container mounts this socket. If the container is from a previous run of the
-   * node, nothing listens on its mounted socket any more.
+   * Returns whether a container has a mount of this socket. A container that was started before the
+   * node restarted still has the old socket mounted, on which nothing listens any more.
    */
   boolean isMountedBy(InspectContainerResponse container) {
     return container.getMounts() != null

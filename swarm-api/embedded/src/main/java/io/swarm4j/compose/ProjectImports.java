@@ -170,8 +170,8 @@ final class ProjectImports {
     return at.parse(
         text -> {
           Path path = reading.files().resolve(text, reading.variables());
-          // Creates a distinct String instance, because the file's variables are looked up by the
-          // identity of its name.
+          // Creates a distinct String instance for the file name. The variables to substitute in an
+          // imported file are looked up by the identity of this string, not by its value.
           String name = new String(path.toString().toCharArray());
           reading.setVariables(name, variables);
           Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);

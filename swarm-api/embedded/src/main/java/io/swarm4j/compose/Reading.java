@@ -202,8 +202,9 @@ final class Reading {
   }
 
   /**
-   * Records which variables the scalar at {@code path} uses, so that their values can be redacted
-   * from messages. Keys whose values are safe to show, such as {@code image}, are exempt.
+   * Records the variables that are substituted into a scalar of the compose file, so that their
+   * values can be redacted from error messages. Nothing is recorded for keys whose values are safe
+   * to show, such as {@code image}.
    */
   private void filledIn(Value at, String raw) {
     if (!Disclosure.showsComposeKey(at.path())) {

@@ -94,10 +94,13 @@ final class YamlMerge {
   }
 
   /**
-   * Preserves the precedence of a service's variables across merged files. An {@code env_file} of
-   * the later file overrides even the {@code environment} of the earlier file, but env files are
-   * not read until after the merge. The earlier file's variables are therefore kept separately,
-   * under {@link EnvironmentReader#BELOW}.
+   * Merges the environment variables that two compose files define for one service, so that the
+   * later file takes precedence.
+   *
+   * <p>An {@code env_file} of the later file must override even the {@code environment} of the
+   * earlier file. Env files are read only after the merge, so their variables are not known here.
+   * The earlier file's variables are therefore kept apart, under the key {@link
+   * EnvironmentReader#BELOW}.
    */
   private static void stackVariables(
       Map<String, Yaml.Entry> merged, Yaml.Mapping base, Yaml.Mapping over) {

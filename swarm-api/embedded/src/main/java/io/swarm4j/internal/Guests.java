@@ -227,8 +227,8 @@ public final class Guests {
   }
 
   /**
-   * Removes the placeholder service of a standalone container, which releases the container's
-   * addresses. Does nothing if the service does not exist or belongs to another node.
+   * Releases the swarm network addresses of a standalone container, by removing the placeholder
+   * service that holds them. Does nothing if the service does not exist or belongs to another node.
    */
   public static void dismiss(Transaction tx, ServiceId id, NodeId node) {
     Service service = ofNode(tx, id, node);

@@ -134,7 +134,7 @@ public final class Host implements AutoCloseable {
     this.defaultScope = this;
   }
 
-  /** Returns the API backend that is confined to the given tenant's scope. */
+  /** Returns a {@code Host} that can access only the objects in the given tenant's scope. */
   public Host in(Scope named) {
     requireOperator("other scopes");
     Map<ScopeId, Host> hosts = whole.tenants;
@@ -168,8 +168,8 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Returns the root API backend, which sees all scopes (tenants). The caller must not reveal
-   * objects of other scopes to a tenant.
+   * Returns the root {@code Host}, which sees the objects of all tenants. The caller must not
+   * reveal one tenant's objects to another tenant.
    */
   public Host whole() {
     return whole;
@@ -191,7 +191,7 @@ public final class Host implements AutoCloseable {
     return scopeId;
   }
 
-  /** Returns whether this API backend is confined to the scope of one tenant. */
+  /** Returns whether this {@code Host} can access only the objects of one tenant. */
   public boolean isTenant() {
     return scopeId != null;
   }
@@ -409,7 +409,7 @@ public final class Host implements AutoCloseable {
     }
   }
 
-  /** Closes this API backend, giving tasks at most {@link #CLOSE_LIMIT} to stop. */
+  /** Closes this {@code Host}, and gives tasks at most {@link #CLOSE_LIMIT} to stop. */
   @Override
   public void close() {
     close(CLOSE_LIMIT);

@@ -48,8 +48,8 @@ public final class LabelWarnings {
   }
 
   /**
-   * Logs a warning for each ineffective label of an object. This is for API calls whose result has
-   * no field for warnings.
+   * Logs a warning for each {@code swarm4j.*} label that is misspelled or does not apply to this
+   * kind of object. This is for API calls whose result has no field for warnings.
    */
   public static void log(String kind, String name, Map<String, String> labels) {
     of(kind, name, labels).forEach(LOG::warn);

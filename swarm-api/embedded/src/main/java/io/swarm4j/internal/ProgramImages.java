@@ -127,7 +127,9 @@ public final class ProgramImages {
           }
         });
     if (found.isEmpty() || name.equals(name.toLowerCase(Locale.ROOT))) {
-      found.add(own); // Register the name as an image too, for services that are created later.
+      // Also treats the given name as an image name, so that it matches services that are created
+      // later.
+      found.add(own);
     }
     return found;
   }

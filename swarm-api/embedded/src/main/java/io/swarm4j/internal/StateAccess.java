@@ -58,17 +58,17 @@ public interface StateAccess {
   }
 
   /**
-   * Returns whether the swarm has an established leader, so that the node statuses in {@link
-   * #known} can be trusted. During a leader change, the state still lists the nodes that were
-   * connected to the previous leader as connected.
+   * Returns whether the swarm has an established leader. The node statuses in {@link #known} can be
+   * trusted only if it has. During a leader change they are stale, because they still show the
+   * connections of the nodes to the previous leader.
    */
   default boolean isLed() {
     return true;
   }
 
   /**
-   * Returns the current time on the clock that timestamps the state, or an empty optional if that
-   * is this process's own clock.
+   * Returns the current time on the clock from which the timestamps in the swarm's state are taken.
+   * Returns an empty optional if the timestamps are taken from this process's own clock.
    */
   default Optional<Instant> swarmTime() {
     return Optional.empty();

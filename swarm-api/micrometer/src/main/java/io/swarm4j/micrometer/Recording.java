@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Recording implements ChangeFeed.Listener, AutoCloseable {
   /**
-   * How long changes are batched before they are recorded. The delay is much shorter than a scrape
-   * interval, and than the time for which the swarm retains changes for its watchers.
+   * How long changes of the swarm's state are collected before the meters are updated. The delay is
+   * much shorter than a scrape interval. It is also much shorter than the time for which the swarm
+   * retains undelivered changes.
    */
   private static final Duration DELAY = Duration.ofMillis(50);
 

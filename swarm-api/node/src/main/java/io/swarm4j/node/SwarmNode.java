@@ -130,8 +130,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Restarts the membership that is stored in the data directory. Does nothing if there is no
-   * stored membership, or if the manager is locked.
+   * Starts this node again as part of the swarm that is recorded in its data directory. Does
+   * nothing if no swarm is recorded there, or if this node is a manager that still needs its unlock
+   * key.
    */
   synchronized void resume() {
     if (closed || directory.memory() == null) {

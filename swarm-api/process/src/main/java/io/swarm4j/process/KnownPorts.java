@@ -121,9 +121,11 @@ final class KnownPorts {
   }
 
   /**
-   * Returns the address on this machine at which a program listens, or will listen, for the given
-   * declared port. This applies to programs that map their ports themselves, such as Java programs
-   * with the Java agent.
+   * Returns the socket address on this machine that stands for one of the task's declared ports.
+   * The program need not be listening there yet.
+   *
+   * <p>This is for programs that redirect their own sockets to such addresses, as Java programs
+   * with Swarm4J's Java agent do.
    */
   InetSocketAddress mapped(int port) {
     return new InetSocketAddress(TaskAddresses.first(context), onMachine(assigned(), port));
@@ -158,8 +160,9 @@ final class KnownPorts {
   }
 
   /**
-   * Returns the addresses that the task's arguments and variables have mentioned so far, each with
-   * a description of where it occurred. Port 0 stands for any port.
+   * Returns the network addresses that this object has found so far while translating the task's
+   * arguments and environment variables. Each address maps to a description of where it was found.
+   * Port 0 stands for any port.
    */
   Map<InetSocketAddress, String> given() {
     return Map.copyOf(given);

@@ -203,14 +203,17 @@ final class Launch {
     return text.replace(FileTarget.SECRETS, folder.secrets() + "/");
   }
 
-  /** Returns the address on this machine that corresponds to the given port of the task. */
+  /**
+   * Returns the socket address on this machine at which the task listens for one of its ports. The
+   * port number may differ from {@code port} if tasks share an address.
+   */
   InetSocketAddress own(int port) {
     return extension.hasOwnNetwork() ? ports.mapped(port) : TaskAddresses.own(context, port);
   }
 
   /**
-   * Returns the addresses that the task's arguments and variables refer to. Port 0 stands for any
-   * port.
+   * Returns the network addresses that occur in the task's arguments and environment variables.
+   * Each address maps to a description of where it occurs. Port 0 stands for any port.
    */
   Map<InetSocketAddress, String> destinations() {
     return ports.given();

@@ -54,8 +54,9 @@ final class WarmUp {
   }
 
   /**
-   * Starts and stops a worker with the Docker runtime. The worker uses the first node as its Docker
-   * Engine, because that node serves the same API.
+   * Starts and stops a worker node with the Docker runtime, so that the JVM loads the classes of
+   * that runtime. No real Docker Engine is needed. The worker node connects to {@code first}
+   * instead, which serves the same API.
    */
   private void addWorker(SwarmNode first, EndSignal unused) throws Exception {
     String settings =

@@ -13,8 +13,9 @@ public sealed interface UsageRequest {
   Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * Asks the leader to collect samples from the nodes and add them up. Any manager may send this
-   * request. The scope, service and task select what is summed, and null selects all.
+   * Asks the leader to collect the resource usage of tasks from the nodes, and to add it up. Any
+   * manager may send this request. {@code scope}, {@code service} and {@code task} restrict which
+   * usage is included, and null means no restriction.
    *
    * @param checkpoint whether the leader stores the totals immediately, as it does before the swarm
    *     closes

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * The leader's order to a node to delete a volume. The order is repeated until the node confirms
  * it.
  *
- * @param scope the volume's scope, or null for the default scope
- * @param volume the volume's name, or an empty string for all volumes of a named scope
+ * @param scope the scope of the tenant that owns the volume, or null if the volume belongs to no
+ *     tenant
+ * @param volume the volume's name, or an empty string to delete all volumes of the tenant
  * @param revision the revision at which the deletion was ordered, which distinguishes it from a
  *     later order for the same name
  */

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the threads of a task after its outcome has been decided. The teardown closes the task's
- * resources, interrupts its threads, and waits until they have terminated.
+ * Ends the threads of a Java task after the task's exit status has been decided. The teardown
+ * closes the task's resources, interrupts its threads, and waits until they have terminated.
  *
- * <p>Stop hooks that have not run yet are the last resort. They run only if threads remain, such as
- * the workers of an executor, which an interrupt does not end.
+ * <p>An interrupt does not end every thread. The workers of an executor, for example, keep running.
+ * Only if threads remain does the teardown run those stop hooks of the task that have not run yet.
  */
 final class Teardown {
   private static final Logger LOG = LoggerFactory.getLogger(Teardown.class);

@@ -33,8 +33,8 @@ public record AgentAssembly(
   /**
    * Creates the agent, but does not start it.
    *
-   * @param watchdog a second loop that stops a task when its lease (its time-limited permission to
-   *     run) expires, even while {@code loop} is blocked
+   * @param watchdog a second loop that stops a task when the node's lease to run that task expires.
+   *     This works even while {@code loop} is blocked
    */
   public Agent agent(
       Loop loop, Loop watchdog, Chance chance, Managers managers, NameResolver names) {

@@ -69,8 +69,8 @@ final class ConflictTracker {
   }
 
   /**
-   * Discards all tracked revisions, and treats every part of the state as changed at the given
-   * revision.
+   * Forgets when each part of the state last changed. Every part is then assumed to have changed at
+   * the given revision.
    */
   void reset(long revision) {
     last.clear();

@@ -166,7 +166,9 @@ final class ForwardedWrites implements Reconciler {
     request.changes().deletes().forEach(tx::delete);
     for (StoreObject made : request.changes().puts()) {
       if (made instanceof StoredRecord && isCreatedAgain(tx.object(made.id()), made)) {
-        // Deletes the old record first, because the new record would otherwise inherit its owner.
+        // The request has removed this record and created a new record with the same name. Deletes
+        // the old record first, because the new record would otherwise inherit the old record's
+        // owner.
         tx.delete(made.id());
       }
       boolean judged = sameState || (sameSpecs && !(made instanceof StoredRecord));

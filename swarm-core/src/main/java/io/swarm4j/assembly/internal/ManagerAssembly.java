@@ -190,7 +190,8 @@ public final class ManagerAssembly implements AutoCloseable {
   public void close() {
     CompletableFuture<@Nullable Void> done = manager.end().toCompletableFuture();
     if (time instanceof VirtualTime virtual) {
-      // Runs the pending work here, because under virtual time no other thread runs the loop.
+      // Runs the manager's shutdown on this thread. Under virtual time no other thread runs the
+      // manager's loop, so the wait below would time out.
       virtual.settle();
     }
     try {

@@ -53,8 +53,8 @@ public record Premise(Key key, long version) {
   public record Key(Type type, String scope, String kind, String name) {
 
     /**
-     * Returns the object that this key identifies, or null if the object does not exist or the key
-     * identifies a list.
+     * Returns the object that this key identifies. Returns null if the object does not exist, or if
+     * the key stands for a list of records instead of a single object.
      */
     public @Nullable StoreObject find(State state) {
       return switch (type) {

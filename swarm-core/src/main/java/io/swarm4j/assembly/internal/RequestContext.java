@@ -33,7 +33,10 @@ public record RequestContext(
 
   private static final Duration MIN_WAIT = Duration.ofSeconds(1);
 
-  /** Creates the context of a call that starts now, with the actor of the current thread. */
+  /**
+   * Creates the context of an API call that starts now. The call is attributed to the user or
+   * client on whose behalf the current thread acts.
+   */
   public static RequestContext capture(Time time) {
     return new RequestContext(
         Actor.current(), time, MonotonicTime.now(time).plus(TIMEOUT), new CompletableFuture<>());

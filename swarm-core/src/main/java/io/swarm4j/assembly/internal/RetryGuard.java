@@ -26,8 +26,8 @@ public final class RetryGuard {
   }
 
   /**
-   * Records that an attempt of the guarded request has written to {@code tx}, and may therefore
-   * commit.
+   * Records that an attempt to run the request has written to {@code tx}. From now on, a retry must
+   * assume that the request may already have been committed.
    */
   public synchronized void wrote(Transaction tx) {
     firstWrite = firstWrite == null ? MonotonicTime.now(time) : firstWrite;

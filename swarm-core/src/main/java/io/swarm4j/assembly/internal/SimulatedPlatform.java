@@ -35,7 +35,10 @@ public interface SimulatedPlatform extends AutoCloseable {
   CompletionStage<Long> transfer(String request, String from, String to, int amount);
 
   /**
-   * Requests the deployment of a release of an app, unless the platform already has too many apps.
+   * Requests that the simulated platform deploy the given release of an app. Nothing is deployed if
+   * the platform already has too many apps.
+   *
+   * @param request the id of the request
    */
   CompletionStage<Long> deploy(String request, String app, int release);
 

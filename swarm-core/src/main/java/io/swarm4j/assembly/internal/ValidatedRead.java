@@ -43,8 +43,8 @@ public record ValidatedRead(ReadKey key, long digest) {
   }
 
   /**
-   * Returns whether every query that a request made on a follower gives the same answer in {@code
-   * tx}.
+   * Checks whether the reads that an API request made on a follower are still valid on the leader.
+   * Returns true if every read gives the same result in the leader's transaction {@code tx}.
    */
   static boolean hold(List<ValidatedRead> reads, StoreTransaction tx) {
     return reads.stream().allMatch(read -> read.key.digestIn(tx) == read.digest);

@@ -123,8 +123,9 @@ public final class MemberReplacement {
   }
 
   /**
-   * Returns a manager that is down while the cluster has one manager more than configured, or null
-   * if there is no such manager.
+   * Returns a manager that should be demoted because the cluster has one manager more than
+   * configured. Only a manager that is down qualifies, and only in a cluster that is configured
+   * with a DNS name. Returns null if there is no such manager.
    */
   public static @Nullable Node surplus(State state, MemberList members, Instant now) {
     List<Node> managers = state.nodes().stream().filter(MemberReplacement::holdsPlace).toList();
@@ -186,7 +187,10 @@ public final class MemberReplacement {
         >= members.size();
   }
 
-  /** Checks whether a node has been deleted, or has been demoted in order to be replaced. */
+  /**
+   * Checks whether a node has lost its place as a manager. That is the case if the node has been
+   * deleted, or has been demoted so that a new member can take its place.
+   */
   public static boolean isReplaced(State state, NodeId id) {
     Node node = state.node(id);
     return node == null || (label(node) != null && node.role() == NodeRole.WORKER);

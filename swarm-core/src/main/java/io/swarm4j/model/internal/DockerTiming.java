@@ -66,9 +66,9 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
   }
 
   /**
-   * Returns how long a node may be without contact before it stops a task. This is {@code after},
-   * but at least two heartbeat periods, because even a connected node has no contact for one
-   * period.
+   * Returns how long a node keeps running a task after its last contact with a manager. The result
+   * is {@code after}, but at least two heartbeat periods. The minimum is needed because even a
+   * connected node has no contact for one period between heartbeats.
    */
   @Override
   public Duration isolationLimit(Duration after) {

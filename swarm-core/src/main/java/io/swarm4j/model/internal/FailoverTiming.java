@@ -179,8 +179,8 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns a timeout that grows with each unanswered attempt, so that a machine that is only slow
-   * can still register.
+   * Returns how long a node waits for the leader to answer its registration. The timeout grows with
+   * each unanswered attempt, so that a slow machine can still register.
    */
   @Override
   public Duration registrationTimeout(int unanswered) {

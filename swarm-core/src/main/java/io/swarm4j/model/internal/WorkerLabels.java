@@ -9,8 +9,9 @@ import io.swarm4j.model.ServiceSpec;
  */
 public final class WorkerLabels {
   /**
-   * The label that marks a service as a declared worker, which is a singleton, shard or job that
-   * the application declares in code. Its value is the kind of worker.
+   * The label that marks a service as a declared worker. A declared worker is Java code that an
+   * application registers as a singleton, as shards or as a job. The label's value is the kind of
+   * worker.
    */
   public static final String KIND = "swarm4j.worker";
 

@@ -19,7 +19,7 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
    */
   public static final int VALUES = 4;
 
-  /** The value that stands for a register (the object under test) that does not exist. */
+  /** The value that a linearizability test uses when the object under test does not exist. */
   public static final int ABSENT = -1;
 
   /**

@@ -101,8 +101,9 @@ final class RecordValueCodec extends ValueCodec {
   }
 
   /**
-   * Returns the feature level annotation of each record component, which says which version of the
-   * stored format introduced it. An element is null if all levels support the component.
+   * Returns, for each record component, the feature level that introduced the component. A feature
+   * level is a version of the stored format. An element is null if all levels support the
+   * component.
    */
   private @Nullable Newer[] newer() {
     @Nullable Newer[] found = newer;

@@ -30,8 +30,9 @@ final class LocalizedNames {
       Pattern.compile("(segment-\\p{Nd}{19}\\.log|snapshot-\\p{Nd}{19}\\.snap)(\\.tmp)?");
 
   /**
-   * Name of a marker file that exists during the migration. It indicates that the files with ASCII
-   * names and those with localized names belong to the same log.
+   * The name of a marker file that exists while log files with localized digits in their names are
+   * being renamed to ASCII names. The marker shows that the files with both kinds of names belong
+   * to the same log.
    */
   private static final String RENAMING = "renaming";
 

@@ -6,15 +6,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of a segment in order, and determines whether unreadable data at its end is an
- * interrupted write or damage.
+ * Reads the records of a log segment file in order. If a record is unreadable, this class
+ * determines whether the cause is an interrupted write or damage.
  *
  * <p>After a power failure, only some of the sectors written since the last fsync may be on disk.
- * The frames that follow an unreadable record distinguish the two cases, because each frame states
- * which records had been synced when it was written. If a later frame shows that the unreadable
- * record had been synced, the record is damaged. Otherwise, all those frames belong to one
- * interrupted write that was never acknowledged. In that case, the unreadable range must contain an
- * unwritten sector, which reads as zeros.
+ * Readable records can therefore follow an unreadable record in both cases. To tell the cases
+ * apart, each record is stored in a frame that states which records had been synced when the frame
+ * was written.
+ *
+ * <p>If a later frame shows that the unreadable record had been synced, the record is damaged.
+ * Otherwise, the record and all later frames belong to one interrupted write that was never
+ * acknowledged. In that case, the unreadable range must contain an unwritten sector, which reads as
+ * zeros.
  */
 final class SegmentReader {
   private static final int SECTOR = 512;

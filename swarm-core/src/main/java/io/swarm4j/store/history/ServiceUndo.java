@@ -14,10 +14,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the previous values needed to undo a change of a service, such as a new spec, progress of a
- * rolling update, or its removal.
+ * The values that a service had before a change, from which the history reconstructs the earlier
+ * service. The change may be a new spec, progress of a rolling update, or the removal of the
+ * service.
  *
- * @param dropped the spec versions that the change removed from the service's spec history
+ * @param dropped the old spec versions that the service no longer retains after the change
  */
 record ServiceUndo(
     ServiceId id,

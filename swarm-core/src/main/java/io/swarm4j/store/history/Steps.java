@@ -26,9 +26,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
   private static final int ROOM_FOR_OTHERS = 1024;
 
   /**
-   * A group of tasks that went through the same transition.
+   * The undo data of tasks that all changed in the same way, in any of these commits.
    *
-   * @param counts pairs of a step number and the number of the group's tasks in that step
+   * @param counts pairs of a commit's position in the run of commits and the number of these tasks
+   *     that the commit changed
    * @param own the concatenated per-task data that {@code undo} needs
    */
   @SuppressWarnings("ArrayRecordComponent")

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface TaskUndo {
 
-  /** Returns the number of bytes of undo data that are stored for each task. */
+  /**
+   * Returns how many bytes {@link #takeBack} reads for each task. These bytes hold the values that
+   * differ between the tasks, such as the task id.
+   */
   int length();
 
   /**
@@ -101,9 +104,9 @@ sealed interface TaskUndo {
     }
 
     /**
-     * Returns whether a deleted task has the same common fields as this group's template task, and
-     * so belongs to the group. This is faster than comparing the group with the result of {@link
-     * #of}.
+     * Returns whether a deleted task can be recreated from this record's template task {@link
+     * #like}. That is the case if both tasks agree in the fields that are not stored separately for
+     * each task. This is faster than comparing this record with the result of {@link #of}.
      */
     @SuppressWarnings("ReferenceEquality") // Identity only checks that both are null.
     boolean isLike(Task task) {

@@ -2,7 +2,9 @@ package io.swarm4j.store.internal;
 
 /**
  * Marks an exception that aborts a request only so that the request can be prepared and submitted
- * again. Such an exception never reaches the caller, so the leader reports it without waiting for
- * the state that caused it to be committed.
+ * again.
+ *
+ * <p>The leader normally reports a failure only after the state that caused the failure has been
+ * committed. An exception with this marker is reported immediately, because the user never sees it.
  */
 public interface Provisional {}

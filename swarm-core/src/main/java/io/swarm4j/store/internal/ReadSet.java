@@ -45,8 +45,8 @@ public final class ReadSet {
   }
 
   /**
-   * Registers the store's implementation of {@link Access}. The store calls this method once,
-   * before the first view exists.
+   * Registers the object through which this package calls package-private methods of the store. The
+   * store calls this method once, before it creates its first view of the state.
    */
   public static void grant(Access toStore) {
     access = toStore;

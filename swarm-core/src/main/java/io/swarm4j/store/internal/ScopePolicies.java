@@ -18,10 +18,11 @@ public final class ScopePolicies {
   private ScopePolicies() {}
 
   /**
-   * Returns the scope's policy, with unset fields inherited from the swarm-wide scope policy.
-   * Returns {@link ScopePolicy#NONE} for the default scope or an unknown scope.
+   * Returns the effective policy of a tenant's scope. Fields that the scope's own policy does not
+   * set are taken from the default policy in the cluster spec. Returns {@link ScopePolicy#NONE} for
+   * the default scope or an unknown scope.
    *
-   * @param whole a state that is not confined to a named scope
+   * @param whole the state of the whole swarm, not a tenant's view of it
    */
   public static ScopePolicy of(State whole, String name) {
     Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);

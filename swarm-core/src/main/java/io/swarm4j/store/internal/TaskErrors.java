@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Redacts the error text of a task's status before it is shown to users.
+ * Removes secrets and other sensitive values from the error text of a task's status before it is
+ * shown to users.
  *
- * <p>Agents redact the statuses that they report, but agents of version 0.2.0 did not, so the text
- * is redacted again with the sensitive values in the current state. If the state no longer has a
- * secret that the task used, only the {@linkplain Disclosure#summary summary} is returned.
+ * <p>Agents already redact the statuses that they report, but agents of version 0.2.0 did not. This
+ * class therefore redacts the text again, using the sensitive values in the current state. That is
+ * impossible if a secret that the task used has been deleted. The text is then {@linkplain
+ * Disclosure#summary reduced to well-known failure phrases}.
  */
 public final class TaskErrors {
 

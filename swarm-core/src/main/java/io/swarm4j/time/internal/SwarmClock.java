@@ -220,9 +220,11 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * Makes the leader follow a time that it has announced to the other managers, but only if a
-   * majority of the managers' clocks agrees with that time. Without this condition, a wrong clock
-   * could later be taken for the swarm's previous time.
+   * Sets the leader's clock to the swarm time that the leader itself has announced to the other
+   * managers. Does nothing unless a majority of the managers' clocks agrees with that time.
+   *
+   * <p>The adopted time later serves as a tie-breaker for the median of the clocks. The majority is
+   * required so that a wrong clock cannot become that tie-breaker.
    */
   public synchronized void followOwn(Instant reading) {
     Instant announced = MonotonicTime.now(own).originOf(reading);

@@ -70,8 +70,9 @@ public final class PendingDeletions {
   }
 
   /**
-   * Returns whether a newly assigned task must wait because its node has yet to delete the old data
-   * of a volume that the task mounts.
+   * Returns whether a newly assigned task must wait for a volume deletion on its node. That is the
+   * case if the task mounts a volume whose name belonged to a removed volume, and the node has not
+   * deleted that volume's data yet.
    */
   public static boolean blocks(State state, Task task) {
     if (task.state() != TaskState.ASSIGNED

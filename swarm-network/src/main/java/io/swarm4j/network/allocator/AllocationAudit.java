@@ -83,9 +83,11 @@ public final class AllocationAudit {
   }
 
   /**
-   * Checks the objects that the next commit has changed.
+   * Checks the addresses and published ports of the objects that a commit has changed. Commits must
+   * be passed in order.
    *
-   * @param defect receives a description of each violation that the commit causes
+   * @param defect receives a description of each invalid or duplicate allocation that the commit
+   *     causes
    */
   public void follow(Commit commit, Consumer<String> defect) {
     revision = commit.revision();

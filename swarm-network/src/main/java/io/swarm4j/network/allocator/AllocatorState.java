@@ -62,9 +62,11 @@ final class AllocatorState {
   private boolean hostsChanged;
 
   /**
-   * The current time, which stays fixed during one iteration of the leader's control loop. With a
-   * running clock, an address could finish its cool-down between a failed allocation and the
-   * calculation of the retry delay, and no retry would be scheduled.
+   * The current time, which stays fixed during one iteration of the leader's control loop.
+   *
+   * <p>A released address can be reused only after a cool-down, and a failed allocation is retried
+   * when the next cool-down ends. With a running clock, a cool-down could end between the failure
+   * and the calculation of the retry delay. No retry would then be scheduled.
    */
   private Instant now;
 
@@ -327,8 +329,8 @@ final class AllocatorState {
         return false;
       }
       NetworkId id = queue.next();
-      // Ignores a failed allocation here. The failure is reported later, on the services and tasks
-      // that use the network.
+      // Allocates the network's subnets and ignores a failure. The failure is reported later, on
+      // the services and tasks that use the network.
       networks.open(tx, id);
       queue.remove();
       if (id.equals(networks.ingress())) {

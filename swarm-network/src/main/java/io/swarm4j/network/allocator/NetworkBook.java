@@ -150,8 +150,9 @@ final class NetworkBook {
   }
 
   /**
-   * Moves the ingress network to a free subnet of the cluster's pools, because a route of the host
-   * overlaps its default subnet. No user chose that subnet, so any other subnet will do.
+   * Moves the ingress network to a free subnet of the cluster's address pools. This is called when
+   * the network's default subnet overlaps a route of the host. The move is harmless, because no
+   * user has asked for the default subnet.
    */
   private @Nullable Shortage moveAside(Transaction tx, Network ingress) {
     List<IpPool> free = new ArrayList<>();

@@ -210,8 +210,8 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Returns whether the address is local to this machine, that is, a loopback address or part of
-   * this plan's block.
+   * Returns whether the address is local to this machine. That is true of loopback addresses, and
+   * of the /16 block from which this swarm takes its addresses.
    */
   public boolean holds(Ip address) {
     return isLoopback(address) || (block != null && block.contains(address));

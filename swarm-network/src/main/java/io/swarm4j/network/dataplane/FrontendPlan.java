@@ -92,8 +92,8 @@ public final class FrontendPlan {
    * Computes the listeners and backends that the user-space load balancer needs for a state of the
    * swarm.
    *
-   * @param machine the addresses on which this machine lets the swarm listen
-   * @param halted the nodes whose published ports must stay closed
+   * @param machine describes the local addresses on which the load balancer may listen
+   * @param halted the nodes that were halted, whose published ports must stay closed
    */
   static FrontendPlan of(
       View view, EndpointTable endpoints, MachineAddresses machine, Set<NodeId> halted) {
@@ -168,7 +168,8 @@ public final class FrontendPlan {
 
   /**
    * Returns whether this machine can listen on the node's address. That is the case if the node
-   * runs on this machine, or if its address is local on every machine.
+   * runs on this machine. It is also the case for a remote node whose address is local on this
+   * machine too, such as a loopback address.
    */
   private boolean isAddressHere(Node node) {
     return !machine.neighbours().elsewhere().test(node)

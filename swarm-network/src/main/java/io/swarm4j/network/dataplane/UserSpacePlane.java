@@ -57,8 +57,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UserSpacePlane.class);
 
   /**
-   * The maximum time that a caller waits for the balancer or the DNS server to apply a revision.
-   * After this time, a task is stopped even if it has not been withdrawn from the balancer.
+   * The maximum time to wait until the load balancer or the DNS server has applied a revision of
+   * the swarm's state. A task is normally removed from the load balancer before it is stopped.
+   * After this time, the task is stopped anyway.
    */
   private static final Duration WITHDRAWAL_LEASE = Duration.ofSeconds(5);
 

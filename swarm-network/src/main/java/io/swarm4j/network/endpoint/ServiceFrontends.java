@@ -126,8 +126,9 @@ final class ServiceFrontends {
   }
 
   /**
-   * Returns the port on which a task listens for a published port, or 0 if the task's spec does not
-   * have that port. During an update, the task's own version of the spec decides.
+   * Returns the task's port to which a published port forwards, or 0 if the task's spec does not
+   * have that published port. During an update, the port is looked up in the spec version that the
+   * task runs, which may be older than the service's spec.
    */
   private int target(Task task, PortSpec port) {
     if (task.specVersion() == allocatedFor) {

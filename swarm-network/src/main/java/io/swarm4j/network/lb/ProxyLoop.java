@@ -109,8 +109,8 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * Moves the sessions that are still connecting to a removed backend to another backend, and
-   * closes the UDP flows of removed backends.
+   * Stops using the backends that were removed from the configuration. A TCP session that is still
+   * connecting to such a backend tries another backend. UDP flows to such a backend are closed.
    */
   void reconsider() {
     List.copyOf(connecting).forEach(ProxySession::reconsider);

@@ -167,8 +167,8 @@ final class ProxySession {
 
   private void connect() {
     while (!closed) {
-      // Reads the listener's frontend again for each attempt, because a new configuration may have
-      // replaced it.
+      // Fetches the listener's current backends for each connection attempt, because the
+      // configuration may have changed since the previous attempt.
       FrontendState now = listener.frontend();
       Target next = now.next(tried, clientHash(), loop.ticker().nanoTime());
       if (next == null) {

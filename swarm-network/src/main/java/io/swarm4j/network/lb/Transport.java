@@ -55,7 +55,11 @@ interface Transport {
    */
   PacketSocket connectPacket(InetSocketAddress address) throws IOException;
 
-  /** Returns whether a registered socket may be closed only after the loop's next select. */
+  /**
+   * Returns whether closing a registered socket must be delayed until after the event loop's next
+   * select. The JDK's selector needs this delay, because it releases a cancelled socket only during
+   * a select.
+   */
   boolean closesAfterWait();
 
   static StandardProtocolFamily family(InetSocketAddress address) {

@@ -18,7 +18,11 @@ import java.util.stream.Collectors;
 final class Comparison {
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /** How long two settled, unchanging states may differ before the difference is reported. */
+  /**
+   * How long a difference between Docker's swarm and Swarm4J's swarm must persist before it is
+   * reported. The time counts only while both swarms have settled and the difference stays the
+   * same.
+   */
   private static final Duration AT_REST = Duration.ofSeconds(6);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

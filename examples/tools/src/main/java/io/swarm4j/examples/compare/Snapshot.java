@@ -94,9 +94,9 @@ final class Snapshot {
   }
 
   /**
-   * Adds the task states of each service, and the spec and container of one running task. Slot
-   * numbers are omitted, because it is arbitrary which of several equal tasks survives a
-   * scale-down.
+   * Adds to this snapshot the states of each service's tasks, and the spec and container of one
+   * running task. Slot numbers are left out of the comparison, because a scale-down may keep any of
+   * several equal tasks.
    */
   private void addTasks(Side side, JsonNode tasks) {
     Map<String, List<String>> states = new TreeMap<>();

@@ -32,8 +32,11 @@ final class FencedResource {
   }
 
   /**
-   * The period in which one member held the lease of the singleton or of a shard under one fencing
-   * token, with the times of its first and last write.
+   * The period in which one cluster member held a lease under one fencing token. The lease is for
+   * the test program's singleton task or for one of its shards.
+   *
+   * @param first the time of the member's first write with this token
+   * @param last the time of the member's last write with this token
    */
   record Holder(String member, long token, Instant first, Instant last) {}
 

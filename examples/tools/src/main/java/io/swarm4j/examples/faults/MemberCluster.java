@@ -256,7 +256,10 @@ public final class MemberCluster implements AutoCloseable {
     return Integer.parseInt(answer[0].substring("OK m".length()));
   }
 
-  /** Returns the singleton and the shards whose leases a member currently holds, by name. */
+  /**
+   * Returns the leases that the cluster member with the given number currently holds. The key is
+   * the name of the leased work, which is the test program's singleton task or one of its shards.
+   */
   Map<String, Holder> heldBy(int number) {
     Map<String, Holder> held = resource.holders();
     held.values().removeIf(holder -> !holder.member().equals(name(number)));

@@ -258,8 +258,9 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * The admission of a single request. It alternates between running the request and having the
-   * admission hooks review the request's changes.
+   * Takes one request through the admission hooks. The request is run to find its changes, the
+   * hooks review those changes, and the request is run again with the hooks' decisions. This
+   * repeats until all changes have been reviewed.
    */
   private final class Passage<T, R> {
     private final RequestContext context;

@@ -291,8 +291,8 @@ public final class CronExpression {
       if (field == Field.WEEKDAY) {
         boolean fromSun = from == 0 && Character.isLetter(range.charAt(0));
         boolean toSun = to == 0 && Character.isLetter(range.charAt(dash + 1));
-        // Notes a range that Swarm4J 0.2.0 would reject, because that version always parsed "sun"
-        // as 7.
+        // Marks the expression as needing feature level 3 if Swarm4J 0.2.0 would reject this range.
+        // That version always parsed "sun" as 7, so a range such as "sun-fri" ran backwards.
         needsLevel3 |= (fromSun ? SUNDAY : from) > (toSun ? SUNDAY : to);
         from = from == SUNDAY && to < SUNDAY ? 0 : from;
         to = to == 0 && from > 0 ? SUNDAY : to;
@@ -307,9 +307,9 @@ public final class CronExpression {
       int start = value(field, range, entry);
       if (field != Field.WEEKDAY) {
         from = start;
-        // Only the number 0 means the Sunday before Monday. The name "sun" means the last day of
-        // the
-        // week.
+        // With six fields, the week begins on Monday. A step that starts at "sun" therefore starts
+        // on the last day of the week, whereas a step that starts at 0 starts on the Sunday before
+        // Monday.
       } else if (sixFields) {
         from = start == 0 && Character.isLetter(range.charAt(0)) ? SUNDAY : start;
       } else {

@@ -87,10 +87,11 @@ public final class ImagePins {
   }
 
   /**
-   * Returns the spec with its image pinned to the resolved digest.
+   * Returns the spec with its image tag pinned to the digest that was looked up for the tag. If the
+   * lookup found no digest and the service already uses the same tag, the service's current digest
+   * is kept.
    *
-   * @param present the service's current spec, whose digest is kept if the same tag could not be
-   *     resolved now; null for a new service
+   * @param present the service's current spec, or null for a new service
    */
   public ServiceSpec pin(ServiceSpec spec, @Nullable ServiceSpec present) {
     String image = image(spec);

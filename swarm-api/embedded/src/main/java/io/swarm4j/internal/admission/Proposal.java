@@ -125,9 +125,9 @@ record Proposal(
   }
 
   /**
-   * Returns the id and the user-specified part of a stored object, as a value that changes only
-   * when a user changes the object. Returns null for objects that users do not specify, such as
-   * tasks.
+   * Returns a value for detecting whether a user has changed a stored object. The value consists of
+   * the object's id and the fields that users specify, so it stays equal when the swarm updates
+   * other fields. Returns null for objects that users do not specify, such as tasks.
    */
   static @Nullable Object specifiedPart(StoreObject object) {
     Specified specified = Specified.of(object);
@@ -139,8 +139,8 @@ record Proposal(
   }
 
   /**
-   * Returns a copy of the object with this proposal's spec, after an admission hook has changed
-   * that spec.
+   * Returns a copy of the object that has the spec from this proposal. This is used after an
+   * admission hook has modified the spec that the user requested.
    */
   StoreObject appliedTo(StoreObject object) {
     if (object instanceof Service service && after instanceof ServiceSpec spec) {

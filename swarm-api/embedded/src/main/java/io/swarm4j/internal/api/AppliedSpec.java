@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Applying the same spec again does not undo what the swarm has done in the meantime. The
  * service keeps its image digest, its forced-update counter and the replicas set by an autoscaler.
- * An update that was aborted or rolled back ("abandoned") is not started again.
+ * An update that was aborted or rolled back is not started again.
  *
  * @param spec the spec to store, including any changes made by admission hooks
- * @param isAbandoned whether the requested spec is that of an abandoned update, and was therefore
- *     not applied
+ * @param isAbandoned whether the requested spec was not applied, because an earlier update to that
+ *     spec was aborted or rolled back
  */
 public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
 

@@ -87,8 +87,8 @@ final class JobCall {
   }
 
   /**
-   * One request to start or queue the job run, together with its retries. The call creates another
-   * submission only if this one can no longer lead to a run.
+   * A request to start or queue the job run, including all retries of that request. A {@code
+   * JobCall} creates a second submission only if the first can no longer lead to a run.
    */
   private final class Submission {
     private final StoredRecord receipt =

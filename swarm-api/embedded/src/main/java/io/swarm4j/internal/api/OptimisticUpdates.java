@@ -29,8 +29,9 @@ public final class OptimisticUpdates {
   private final Host host;
 
   /**
-   * The latest pending update of each thread and object. The next update waits for it, so that a
-   * thread's updates to one object stay in order even if one is retried.
+   * The latest pending update for each pair of calling thread and updated object. A new update
+   * waits for the pending update of the same pair. A thread's updates to one object therefore stay
+   * in order, even if an update is retried.
    */
   private final Map<Origin, CompletionStage<?>> latest = new ConcurrentHashMap<>();
 

@@ -176,8 +176,9 @@ final class OutcomeWait {
   }
 
   /**
-   * Evaluates the services again after the data plane has caught up, and completes the wait if they
-   * all still have an outcome.
+   * Completes the wait if every awaited service still has a final result, such as converged or
+   * failed. This second evaluation runs after the data plane has applied the state in which the
+   * results were first found.
    */
   private void confirm() {
     confirming = false;

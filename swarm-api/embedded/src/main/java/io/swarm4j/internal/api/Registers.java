@@ -83,7 +83,10 @@ public final class Registers implements RegisterClient {
     return new Registers(swarm, node, () -> {});
   }
 
-  /** Returns a client that sends its operations through a simulated manager. */
+  /**
+   * Returns a client for the linearizability test, which reads and writes swarm objects through a
+   * simulated manager.
+   */
   @SuppressWarnings("deprecation") // Swarm.on is deprecated only for external users.
   public static Registers of(Time time, StateAccess state, NodeAccess nodes, String node) {
     Loop loop = time.newLoop("registers");

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * @param ports the published ports that could not be opened
  * @param placement explains why tasks cannot be scheduled
  * @param now the current time
- * @param steady how long a task must have been running before it counts as running
+ * @param steady how long a task must have been running before it counts towards the convergence of
+ *     its service
  */
 public record Convergences(
     View view, List<PortProblem> ports, PlacementModels placement, Instant now, Duration steady) {
@@ -51,8 +52,10 @@ public record Convergences(
   }
 
   /**
-   * The status of a service with its explanation. The {@code outcome}, which a wait for the service
-   * returns, is null while the service is still changing.
+   * The status of a service with its explanation.
+   *
+   * @param outcome the result for a caller that waits for the service, or null while the service is
+   *     still changing
    */
   private record Verdict(
       Standing standing, String why, Instant since, @Nullable Convergence outcome) {}

@@ -112,8 +112,8 @@ public final class LeavingTasks {
     } else if (TaskWaits.isForQuota(next)) {
       return leaving(task, Stage.WAITING, "", next.status().err());
     } else if (next.status().reason() instanceof Reason.NoSuitableNode) {
-      // Explains the obstacles only for a task without a node. For a task that is bound to a node,
-      // the task's own error is more specific.
+      // Explains why no node accepts the replacement task, but only if that task may run on any
+      // node. If it is bound to one node, its own error message is more specific.
       String why = next.nodeId() == null ? obstacles.of(next) : "";
       return leaving(task, Stage.WAITING, "", why.isEmpty() ? next.status().err() : why);
     }

@@ -174,9 +174,11 @@ public record Tally(
   }
 
   /**
-   * Returns the time at which a running task will have run long enough to count as stable. If the
-   * task's status predates its node's last connection, the node is given a moment to confirm or
-   * correct that status.
+   * Returns the time at which a running task will have run long enough to count as stable.
+   *
+   * <p>If the task's node has reconnected since the task was last updated, the task's status may be
+   * stale. The result is then {@link #MOMENT} after the reconnection, which gives the node time to
+   * confirm or correct the status.
    */
   private static Instant steadyAt(View view, Task task, Duration steady) {
     Instant heard = task.meta().updatedAt();

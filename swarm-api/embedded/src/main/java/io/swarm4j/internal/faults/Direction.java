@@ -41,10 +41,11 @@ final class Direction {
   private record Chunk(ByteBuffer data, Instant sent) {}
 
   /**
-   * A reservation of bandwidth for the first buffered chunk of data. From the time {@code at} on,
-   * the chunk may be delivered up to the byte offset {@code end}.
+   * The time at which simulated bandwidth limits let part of the first buffered chunk pass.
    *
-   * @param lines the bandwidth rules under which the reservation was made
+   * @param lines the bandwidth limits that applied when the time was computed
+   * @param end the byte offset up to which the chunk may be delivered
+   * @param at the earliest time of the delivery
    */
   private record Booking(List<Rule> lines, int end, Instant at) {}
 

@@ -161,8 +161,8 @@ public final class FaultInjection implements AutoCloseable {
   }
 
   /**
-   * Enables relaying for the traffic of the user-space data plane, and returns the relays that its
-   * load balancer must use.
+   * Makes the traffic of the user-space data plane pass through relays, where network faults can be
+   * injected. Returns the relays through which the load balancer must connect to tasks.
    *
    * @param ports the port mapping if all tasks share 127.0.0.1, or null if each task has its own
    *     address

@@ -126,8 +126,9 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Returns the reservation of dynamic ports that the constructor took. The caller must close it
-   * even if the network is never started.
+   * Returns the handle that releases this swarm's block of dynamically assigned published ports.
+   * The constructor reserves the block if swarms on this machine must share one address. The caller
+   * must close the handle even if the network is never started.
    */
   public AutoCloseable lease() {
     return dynamicPorts;

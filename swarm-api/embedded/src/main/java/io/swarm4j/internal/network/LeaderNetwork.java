@@ -238,8 +238,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * The network access that is used while this process runs no data plane. Another process on this
-   * machine may be carrying the traffic.
+   * The {@link NetworkAccess} implementation for the time in which this process runs no data plane.
+   * Another manager's process on this machine may be forwarding the traffic of tasks instead.
    */
   private final class CarriedElsewhere implements NetworkAccess {
     @Override

@@ -241,8 +241,8 @@ public final class DryRun implements AutoCloseable {
   }
 
   /**
-   * Returns a convergence evaluator for the simulated state. Running tasks count immediately,
-   * because tasks never fail in a dry run.
+   * Returns an evaluator that checks whether services have converged in the simulated state. It
+   * does not wait for a running task to prove stable, because tasks never fail in a dry run.
    */
   private Convergences present() {
     return new Convergences(

@@ -34,8 +34,9 @@ public final class ControllerCall {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
-   * The maximum nesting of controller calls under virtual time. There, a call that waits for the
-   * swarm runs other calls on the same stack.
+   * The maximum number of controller calls that may be nested on one stack. Calls nest only under
+   * virtual time, where a controller that waits for the swarm lets other controller calls run on
+   * its thread. A call that would exceed the limit is postponed.
    */
   private static final int MAX_NESTED = 32;
 

@@ -175,9 +175,11 @@ final class ControllerTerm {
     }
 
     /**
-     * Schedules a controller call after this record or an object that it owns has changed. If a
-     * writer other than the controller changed the record, the count of calls that the controller
-     * has triggered itself is reset.
+     * Schedules a call of the controller, because the record that it reconciles or an object that
+     * the record owns has changed.
+     *
+     * <p>Calls that the controller triggers through its own writes are counted, to detect an
+     * endless loop. The count is reset if another writer has changed the record.
      */
     void changed(long revision, boolean ofRecord) {
       boolean own = revision == ownRevision || (call != null && revision == call.revision());

@@ -234,8 +234,9 @@ final class Draft {
   }
 
   /**
-   * Returns whether {@code tx} is the draft's private copy of the state, on which steps run to
-   * serve reads, rather than the committing transaction.
+   * Returns whether {@code tx} is this draft's private copy of the state, rather than the
+   * transaction that commits. The requested writes are also applied to that copy, so that the
+   * user's function can read its own writes.
    */
   @SuppressWarnings("ReferenceEquality") // Identity is intended.
   boolean isPreview(Transaction tx) {

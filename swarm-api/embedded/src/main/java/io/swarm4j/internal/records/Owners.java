@@ -115,8 +115,8 @@ public final class Owners implements Reconciler {
       StoreObject object = change.latest();
       RecordId owner = object.meta().owner();
       if (owner != null && change.after() != null) {
-        // Checks that the object's owner record still exists, because a follower may have set the
-        // owner concurrently with the owner's removal.
+        // Removes the object if the record that owns it no longer exists. A follower may have set
+        // the owner while another request was removing that record.
         collect(tx, owner, scopes);
       }
       if (object instanceof StoredRecord record && change.after() == null) {

@@ -57,8 +57,9 @@ public final class DeclaredServices implements Reconciler {
   private Map<NodeId, Absence> absences = new HashMap<>();
 
   /**
-   * Whether any node declares a singleton, shard or job, or the swarm has a service for one. If
-   * not, node changes are ignored.
+   * Whether the swarm has any declared workers, either in a node's description or as a service.
+   * Declared workers are the singletons, shards and jobs that an application defines in code. While
+   * this is false, changes of nodes are ignored.
    */
   private boolean inUse;
 
@@ -78,8 +79,8 @@ public final class DeclaredServices implements Reconciler {
   }
 
   /**
-   * Returns whether a node has joined but has not yet reported which singletons, shards and jobs
-   * its application declares.
+   * Returns whether a node has joined but has not reported its description yet. Until it does, it
+   * is unknown which singletons, shards and jobs the node's application defines in code.
    */
   private static boolean isAwaited(Node node) {
     NodeState state = node.status().state();

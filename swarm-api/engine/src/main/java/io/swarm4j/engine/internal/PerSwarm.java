@@ -35,7 +35,8 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   }
 
   /**
-   * Returns the resource for the node's current swarm, and creates the resource if necessary.
+   * Returns the object that is cached for the swarm to which the node currently belongs. The object
+   * is created on first use, and is closed and replaced if the swarm has changed.
    *
    * @throws ApiException if the node is not in a swarm, or cannot read the swarm's state
    */

@@ -47,13 +47,13 @@ public record AddressSelection(
   }
 
   /**
-   * Returns the selection for a member that has recognized {@code entry} of the member list as its
-   * own address. An explicit advertise address takes precedence over the entry. Call {@link
-   * #settle} on the result to choose concrete addresses.
+   * Returns a copy in which this node advertises {@code entry}, its own address in the configured
+   * list of cluster members. An advertise address that the user has set takes precedence over the
+   * entry. Call {@link #settle} on the result to choose concrete addresses.
    *
-   * <p>If the entry is an address of this host, it is treated as automatically chosen, so that the
-   * node follows later address changes of the host. Any other entry becomes the explicit advertise
-   * address.
+   * <p>If the entry is an address of this host, it is treated as if the node had chosen it
+   * automatically. The node then switches to a new address when the host's address changes. Any
+   * other entry is treated as if the user had set it as the advertise address.
    */
   public AddressSelection listedAt(HostPort entry) {
     if (named.advertise() != null || entry.equals(named.listen())) {
@@ -144,9 +144,9 @@ public record AddressSelection(
   }
 
   /**
-   * Returns a copy of this selection for a running node, in which each address that the machine no
-   * longer has is replaced with a current address where possible. The listen address does not
-   * change.
+   * Returns a copy that is adapted to the host's current IP addresses, for a node that is already
+   * running. Each of the node's addresses that the host no longer has is replaced with a current
+   * address where possible. The listen address does not change.
    */
   AddressSelection follow(HostAddresses host) {
     AddressSelection now = choose(host, inUse.listener(), List.of(), true);
@@ -175,8 +175,11 @@ public record AddressSelection(
   }
 
   /**
-   * Returns an address of the network interface called {@code name}, preferring {@code last}. If
-   * {@code name} is not an interface, it is treated as an address or host name.
+   * Resolves a configured interface name to an IP address. If {@code name} is not a network
+   * interface, it is treated as an address or host name.
+   *
+   * @param last the address that the node has used so far, which is preferred if the interface
+   *     still has it
    */
   private static String resolve(
       HostAddresses host, String name, @Nullable String last, boolean running) {

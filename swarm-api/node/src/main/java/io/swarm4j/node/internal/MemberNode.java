@@ -480,8 +480,9 @@ public final class MemberNode implements AutoCloseable {
       following = null;
       followOnceCaughtUp(part);
     }
-    // Empties the node's copy of the state, but uses a revision of at least 1, because revision 0
-    // would mean that the state is not known yet.
+    // Empties the node's copy of the state, because the node was removed from the swarm. The
+    // revision must be at least 1, because revision 0 means that the state has not been received
+    // yet.
     state.restart(Math.max(1, state.view().revision()), List.of());
     if (dataPlane != null) {
       dataPlane.release();
@@ -767,8 +768,8 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Asks the leader to make this node active again if the node was drained for its last shutdown.
-   * The request is retried until it succeeds.
+   * Asks the leader to make this node active again, if the node drained itself before its last
+   * shutdown. The request is retried until it succeeds.
    */
   private void endDrain() {
     if (closed || !directory.isDrained()) {

@@ -46,8 +46,8 @@ public final class WorkerPart implements AutoCloseable {
   }
 
   /**
-   * Returns the {@link Host} that backs a {@code Swarm} API limited to this node's own tasks, and
-   * creates it on first use.
+   * Returns the {@link Host} that implements this worker node's {@code Swarm} API, and creates it
+   * on first use. That API shows only the node's own tasks.
    */
   synchronized Host host() {
     if (closed) {

@@ -13,12 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a program's TCP ports reachable on the additional addresses of a task that has several
- * networks, by forwarding connections to the task's first address.
+ * Makes a program's TCP ports reachable on all addresses of its task. A task on several networks
+ * has an address on each, but the program listens only on the first address. This class listens on
+ * the other addresses and forwards connections to the first.
  *
- * <p>The load balancer and the Java programs that this JVM has started use the first address
- * directly. Forwarding is needed for in-process Java tasks, native commands and programs of other
- * nodes that call the task by name.
+ * <p>The forwarding is needed for clients that resolve the task's name themselves. These are
+ * in-process Java tasks, native commands, and programs of other nodes. The load balancer and the
+ * Java programs that this JVM has started connect to the first address directly.
  */
 final class FurtherAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(FurtherAddresses.class);

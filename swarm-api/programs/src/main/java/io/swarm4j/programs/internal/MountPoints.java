@@ -24,8 +24,9 @@ final class MountPoints {
   private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);
 
   /**
-   * For each symbolic link that represents a mount inside a volume, the mount sources of the
-   * running tasks that use the link, oldest first.
+   * Maps each symbolic link to the mount sources of the running tasks that use the link, oldest
+   * first. A link simulates a mount whose target lies inside a volume, so tasks that share the
+   * volume share the link.
    */
   private final Map<Path, List<Path>> sources = new HashMap<>();
 

@@ -71,8 +71,8 @@ final class ProgramTask implements TaskExtension {
   private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * The minimum run time of a program that has no ports and that its service always restarts. If
-   * the program exits sooner, its task fails even with exit code 0.
+   * The time within which a program's exit counts as a failure, even with exit code 0. This applies
+   * only if the program has no ports and its service always restarts it.
    */
   private static final Duration AT_ONCE = Duration.ofSeconds(10);
 

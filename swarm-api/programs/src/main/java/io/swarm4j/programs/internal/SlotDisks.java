@@ -86,9 +86,11 @@ final class SlotDisks {
     }
 
     /**
-     * Records the folders in which the task's server keeps its data, and logs a warning if another
-     * task uses one of them. That can happen only if the compose file mounts the folder in both
-     * tasks. Docker Compose allows this, so it is not an error.
+     * Records the folders in which the task's program, such as a database server, keeps its data.
+     * Logs a warning if another task keeps its data in one of these folders.
+     *
+     * <p>Two tasks share a folder only if the compose file mounts it in both. That is not an error,
+     * because Docker Compose allows it.
      */
     void serves(List<Path> folders) {
       synchronized (SlotDisks.this) {

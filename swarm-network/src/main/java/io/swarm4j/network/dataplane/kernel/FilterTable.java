@@ -95,8 +95,8 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     List<String> others = others("FORWARD");
     List<String> own = new ArrayList<>();
     if (chains.containsKey(OPERATORS) && !others.contains("-j " + OPERATORS)) {
-      // A flush has removed the Docker Engine's jump to DOCKER-USER, so jump there from the node's
-      // chain.
+      // Jumps to DOCKER-USER from the node's own chain, so that the operator's rules there still
+      // apply. The Docker Engine's own jump is missing, because the FORWARD chain was flushed.
       own.add("-j " + OPERATORS);
     }
     own.addAll(ending(PUBLISHED, "-j ACCEPT"));

@@ -21,14 +21,18 @@ import org.jspecify.annotations.Nullable;
  * namespace. The host's table translates published ports, and a task's table translates virtual
  * addresses.
  *
- * <p>An instance holds the elements of each set and map, and is immutable, so any thread may use
- * it. Keeping the endpoints in maps instead of rules means that an update replaces only the
- * affected elements. In return, traffic is divided in units of slots, which only approximates the
- * shares of many endpoints; see {@link Slots}.
+ * <p>Each published port or virtual address is an <em>entry</em> of the table. An entry has a
+ * number of <em>slots</em>, and each slot leads to one endpoint, which is a task's address. A new
+ * connection is assigned to one slot. With many endpoints, the slots only approximate equal shares;
+ * see {@link Slots}.
  *
- * <p>There are three kinds of entries. Each kind has one verdict map that leads from an entry to
- * the chain for its number of slots. For each number of slots, another map assigns an endpoint to
- * each slot:
+ * <p>An instance holds the elements of each nftables set and map. It is immutable, so any thread
+ * may use it. The endpoints are kept in maps instead of rules, so that an update replaces only the
+ * affected elements.
+ *
+ * <p>There are three kinds of entries. For each kind, a verdict map sends a connection to the chain
+ * that handles the entry's number of slots. For each number of slots, another map assigns an
+ * endpoint to each slot:
  *
  * <pre>
  * kind       key of the entry           key and value of a slot
@@ -307,7 +311,10 @@ record NatTable(
     return found.table();
   }
 
-  /** Returns a task's table, which contains the virtual addresses of the given address family. */
+  /**
+   * Returns the nftables table for the network namespace of a task. The table translates the
+   * services' virtual addresses of the given address family to the addresses of their tasks.
+   */
   static NatTable ofTask(Family family, List<VirtualService> services) {
     Elements found = new Elements(family);
     for (VirtualService service : services) {

@@ -37,8 +37,10 @@ final class Overlays {
   private record Part(Overlay overlay, Set<Ip> here) {}
 
   /**
-   * The properties of a node that affect the overlay networks of other nodes: its data path address
-   * and its overlay addresses.
+   * The properties of a node on which the overlay configuration of other nodes depends.
+   *
+   * @param address the host address to which other nodes send overlay traffic
+   * @param attachments the node's own addresses on overlay networks
    */
   private record Place(String address, List<Attachment> attachments) {
     static @Nullable Place of(@Nullable StoreObject object) {

@@ -38,7 +38,10 @@ final class StaleFlows {
   /** The name of the chain that assigns a new connection tracking zone to a flow. */
   private static final String MOVE = "move";
 
-  /** The names of the sets and maps whose elements expire automatically. */
+  /**
+   * The names of this class's nftables sets and maps. The kernel deletes their elements
+   * automatically after a timeout.
+   */
   static final Set<String> SETS = Set.of(GONE, OPENED, MOVED);
 
   /**

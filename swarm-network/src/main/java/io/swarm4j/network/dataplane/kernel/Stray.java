@@ -45,8 +45,9 @@ record Stray(String task, Link interfaceOfHost, Overlay overlay) {
   }
 
   /**
-   * Returns the {@code ip} commands that attach the host side of the task's veth pair to the bridge
-   * of its overlay network, and enable hairpin mode.
+   * Returns the {@code ip} commands that repair this misconfigured interface, which is the host
+   * side of a task's veth pair. The commands attach the interface to the bridge of its overlay
+   * network and enable hairpin mode.
    */
   List<String> cure() {
     String set = "link set " + interfaceOfHost.name();

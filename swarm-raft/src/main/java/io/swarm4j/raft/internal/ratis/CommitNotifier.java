@@ -116,7 +116,8 @@ public final class CommitNotifier implements AutoCloseable {
       if (appender.isRunning() && isBehind(appender)) {
         if (appender.getFollower().getLastRpcSendTime().elapsedTimeMs() >= DELAY.toMillis()) {
           appender.triggerHeartbeat();
-          // Wake the appender again, in case it missed the signal from the previous check.
+          // Wakes the thread that replicates the log to this follower. That thread may have missed
+          // the wake-up when the previous check requested a heartbeat.
           appender.notifyLogAppender();
         }
         committed();

@@ -94,8 +94,11 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
   }
 
   /**
-   * Converts the reply to a request that this filter turned into a heartbeat back into a reply to
-   * appended entries, which the leader expects. Other replies are returned unchanged.
+   * Converts a heartbeat reply into the AppendEntries reply that the leader expects, if necessary.
+   *
+   * <p>When this filter removes all entries from a request, Ratis answers the request as a
+   * heartbeat. The leader, however, waits for its entries to be acknowledged. Replies to other
+   * requests are returned unchanged.
    */
   private static AppendEntriesReplyProto confirmed(
       AppendEntriesReplyProto reply, Map<Long, Long> repeated) {

@@ -96,7 +96,8 @@ public final class ConnectRoutes {
     }
     try {
       Network network = place.networks().get(0);
-      // Check again, because a worker may not have known the network before it was attached.
+      // Repeats the check now that the network is known. A worker node may learn of a network only
+      // when a container is attached to it, and then the earlier check was skipped.
       requireConnectable(container, network);
       attachments.identify(service, container);
       TaskId task = attachments.awaitAddresses(service).id();

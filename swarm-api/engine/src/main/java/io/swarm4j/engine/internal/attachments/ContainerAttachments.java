@@ -127,8 +127,9 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   void identify(ObjectNode container) {
     View view = access.local().knownView();
     for (JsonNode id :
-        // Finds the ids of the placeholder tasks anywhere in the response, because they occur both
-        // in a container label and in the driver options of the network endpoints.
+        // The container's addresses are held by placeholder tasks. Searches the whole response for
+        // their ids, because the ids occur both in a container label and in the driver options of
+        // the network endpoints.
         container.findValues(GuestServices.LABEL)) {
       Task task = view.task(TaskId.parse(id.asText()));
       if (task != null) {

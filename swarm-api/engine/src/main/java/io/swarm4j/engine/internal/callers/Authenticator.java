@@ -21,11 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Extracts the credential from a request, and resolves the credential to a caller.
+ * Authenticates the client of an Engine API request by its bearer token or TLS certificate.
  *
- * @param tokens the application's check for bearer tokens, or null if tokens are not accepted
- * @param certificates the application's check for certificates from its own authority, or null if
- *     clients with such certificates are operators
+ * @param tokens the application's function that maps a bearer token to a caller, or null if tokens
+ *     are not accepted
+ * @param certificates the application's function that maps a certificate to a caller. It applies to
+ *     certificates from the application's own certificate authority. If it is null, clients with
+ *     such certificates get full access as operators
  */
 public record Authenticator(
     @Nullable Function<String, Optional<Caller>> tokens,

@@ -129,8 +129,9 @@ final class Bandwidth {
   }
 
   /**
-   * A sink that reports readiness only when the client is ready, the scope is within its rate
-   * limit, and the scope has buffer space left.
+   * A sink that throttles a response to a tenant's client. It is ready for more data only if the
+   * client is ready, and the tenant is within its limits for both the data rate and the unsent
+   * bytes.
    */
   private final class PacedSink extends ForwardingSink {
     private final Sink client;

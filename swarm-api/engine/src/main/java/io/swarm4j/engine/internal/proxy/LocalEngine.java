@@ -127,8 +127,11 @@ public final class LocalEngine implements AutoCloseable {
 
   /**
    * Returns the newest API version that both this server and the engine support, so that a client's
-   * requests work with either. If the cached version is stale, the engine is queried and has one
-   * second to respond. After that, the result is {@link #newestHeard}.
+   * requests work with either.
+   *
+   * <p>If the cached version of the engine is stale, this method queries the engine. If the engine
+   * does not respond within one second, the stage completes with {@link #newestHeard}, which uses
+   * the cached version.
    */
   public CompletionStage<ApiVersion> newest() {
     return current ? CompletableFuture.completedFuture(newestHeard()) : ask();

@@ -26,11 +26,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the volumes that the swarm tracks, which a manager lists together with the volumes
- * of its own node.
+ * A snapshot of the volumes that the swarm tracks on all nodes. A manager lists these volumes in
+ * the Engine API together with the volumes of its own node.
  *
- * <p>A plain name refers to the volume on this node or, if this node has none, to the only volume
- * of that name in the swarm. All other volumes are listed as {@code name@node}.
+ * <p>Several nodes can have a volume with the same name, so a volume is listed as {@code
+ * name@node}. The suffix is omitted for a volume on this node, and for a volume whose name is
+ * unique in the swarm.
  */
 final class StoredVolumes {
   private final @Nullable Swarm swarm;

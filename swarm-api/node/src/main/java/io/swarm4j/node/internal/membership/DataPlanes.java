@@ -77,9 +77,14 @@ public final class DataPlanes {
   }
 
   /**
-   * Checks that a node with the kernel data plane is not part of a swarm that uses the user-space
-   * data plane. Unlike {@link #requireSame}, this method accepts an empty address, because a member
-   * that was restored from a backup has not learned its address yet.
+   * Rejects a node that uses the kernel data plane in a swarm that uses the user-space data plane.
+   *
+   * <p>Unlike {@link #requireSame}, this method does not take an empty {@code given} as proof that
+   * the swarm uses the kernel data plane. A manager that was restored from a backup has not learned
+   * its address yet.
+   *
+   * @param given the address that the swarm assigned to the node, or an empty string. Only a swarm
+   *     with the user-space data plane assigns addresses
    */
   public static void requireNoOther(NodeSettings settings, String given) {
     if (settings.runtime().network() != null && !given.isEmpty()) {

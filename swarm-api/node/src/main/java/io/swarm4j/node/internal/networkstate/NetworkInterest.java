@@ -92,17 +92,18 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   }
 
   /**
-   * Returns whether the task is assigned to a node and holds a network address. Data planes need
-   * only such tasks, which are sent to the same worker nodes as their service.
+   * Returns whether the task is assigned to a node and holds a network address. Only such tasks are
+   * sent to the data planes of worker nodes. A worker node receives a task if it receives the
+   * task's service.
    */
   static boolean hasAddress(Task task) {
     return task.nodeId() != null && !task.attachments().isEmpty() && Holdings.isHolder(task);
   }
 
   /**
-   * Returns the topics of an object other than a task. A topic is a key, usually a network id, and
-   * an object is sent to the worker nodes that subscribe to one of its topics. The set is empty if
-   * no data plane needs the object.
+   * Returns the topics under which an object other than a task is published to worker nodes. A
+   * worker node receives the object if it subscribes to one of these topics. A topic is usually a
+   * network id. The set is empty if no node's data plane needs the object.
    */
   static Set<NetworkId> topicsOf(StoreObject object, State state) {
     if (object instanceof Service service) {
@@ -149,8 +150,8 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   /**
    * Returns whether the worker node's data plane needs the object.
    *
-   * @param itsTopics the subscription keys under which the object is published, which are usually
-   *     network ids
+   * @param itsTopics the topics of the object, as returned by {@link #topicsOf}. A topic is usually
+   *     the id of a network that the object belongs to
    */
   boolean includes(StoreObject object, Set<NetworkId> itsTopics) {
     if (object instanceof Network network) {

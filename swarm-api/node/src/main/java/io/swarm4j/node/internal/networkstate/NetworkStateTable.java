@@ -209,8 +209,9 @@ final class NetworkStateTable {
     Map<Id, Update> updates = new LinkedHashMap<>();
     Consumer<Update> note = update -> updates.put(update.latest().id(), update);
     changed.stream().filter(id -> !(id instanceof TaskId)).forEach(id -> refresh(id, note));
-    // A service refers to its networks by name. When such a network is created or removed, the set
-    // of worker nodes that need the service changes, so the affected scopes are collected here.
+    // Collects the scopes in which a network has changed, so that their services can be evaluated
+    // again. A service refers to its networks by name, so creating or removing a network changes
+    // which worker nodes need the service.
     List<String> scopes =
         updates.values().stream()
             .map(Update::latest)

@@ -25,14 +25,14 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compressed batch of changes to a worker's network state. The same batch can be sent to any
- * number of workers.
+ * A compressed batch of changes to the objects that a worker node's data plane needs. The same
+ * batch can be sent to any number of worker nodes.
  *
  * @param size the number of changed objects
  * @param puts the concatenated encodings of the new and changed objects, compressed with zlib
- * @param hashes the hashes that the worker must toggle in its {@link StateChecksums}
- * @param bases the ids of the objects whose previous encodings form the preset dictionary of {@code
- *     puts}
+ * @param hashes the object hashes that the worker node must XOR into its {@link StateChecksums}
+ * @param bases the ids of the objects whose previous encodings form zlib's preset dictionary for
+ *     {@code puts}
  */
 record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, List<Id> bases) {
   /**

@@ -38,8 +38,8 @@ final class TopicIndex<T> {
   }
 
   /**
-   * Returns the items that are indexed under any of the given topics (subscription keys, usually
-   * network ids), without duplicates.
+   * Returns the items that are indexed under any of the given topics, without duplicates. A topic
+   * is a key to which worker nodes subscribe, usually a network id.
    */
   List<T> find(Set<NetworkId> topics) {
     Set<T> found = new LinkedHashSet<>();

@@ -255,8 +255,9 @@ final class RelayClient implements AutoCloseable {
     }
 
     /**
-     * Closes the listener and starts probing again, because the task or its node did not accept a
-     * connection.
+     * Closes the local listener for a remote task's port, because the task or its node did not
+     * accept a connection. The task is then probed until it accepts connections again, and the
+     * listener is reopened.
      */
     void refused() {
       if (listener != null) {

@@ -21,7 +21,8 @@ public final class EarlyCalls {
   private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
 
   /**
-   * Creates a queue for the calls to {@code manager}.
+   * Creates a queue that holds back incoming calls while {@code manager} has won an election but is
+   * not ready to lead yet.
    *
    * @param elected returns whether Raft reports this manager as the leader, even if the manager is
    *     not ready to lead yet

@@ -80,9 +80,9 @@ public final class KnownManagers {
   }
 
   /**
-   * Returns every address at which a manager may be reachable. The addresses of {@link #all} come
-   * first, followed by those that managers have reported for themselves, and then the fallback
-   * addresses.
+   * Returns every address at which a manager may be reachable. The list starts with the known
+   * manager addresses from {@link #all}. The addresses passed to {@link #suggest} come next, and
+   * those passed to {@link #alsoTry} come last.
    */
   public synchronized List<HostPort> candidates() {
     return Stream.concat(all().stream(), others().map(HostPort::parse)).distinct().toList();

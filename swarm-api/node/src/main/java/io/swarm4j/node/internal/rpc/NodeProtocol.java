@@ -152,8 +152,8 @@ public final class NodeProtocol {
       method("Detach", MethodType.UNARY, DetachRequest.class, Done.class);
 
   /**
-   * The name of the gRPC service between managers that form a cluster from a member list and a
-   * shared secret.
+   * The name of the gRPC service that managers call on each other in order to form a cluster. These
+   * managers are configured with the same member list and the same secret.
    */
   static final String MEMBER_SERVICE = "swarm4j.Member";
 
@@ -270,8 +270,8 @@ public final class NodeProtocol {
     record Trusts(String roots, boolean renew) implements FromManager {}
 
     /**
-     * The part of the swarm's state that a worker's data plane needs, in the format for workers
-     * that do not support the current {@link NetworkDelta}.
+     * Sends a worker node the part of the swarm's state that its data plane needs. This is the
+     * older message format, for worker nodes that do not support {@link NetworkDelta}.
      *
      * @param revision the revision of the manager's state
      * @param whole whether this message is part of a full state that replaces all earlier objects
@@ -342,11 +342,12 @@ public final class NodeProtocol {
       @SinceLevel(5) @Nullable List<ValidatedRead> reads) {}
 
   /**
-   * The leader's response to a {@link WriteRequest}.
+   * The leader's response to a {@link WriteRequest}, with which a follower has forwarded the
+   * changes of an API request.
    *
-   * @param committed the revision in which the write was committed, or null if the write was
-   *     rejected because it was based on outdated state
-   * @param newest the revision that the follower must reach before it runs the request again
+   * @param committed the revision in which the changes were committed, or null if they were
+   *     rejected because the follower had computed them from outdated state
+   * @param newest the revision that the follower must reach before it runs the API request again
    */
   public record WriteOutcome(@Nullable Long committed, long newest) {}
 
@@ -425,11 +426,12 @@ public final class NodeProtocol {
   public record FromMember(Payload nonce, @Nullable Reply reply, @Nullable Payload proof) {}
 
   /**
-   * The status that a member reports about itself when it calls another member.
+   * The message that a cluster member sends to another member while the cluster forms. It reports
+   * the sender's status, and may ask to join as a manager.
    *
-   * @param node the caller's node id, or null if it has none yet
-   * @param claim the caller's request for admission, or null if the caller only asks for the other
-   *     member's status
+   * @param node the sender's node id, or null if it has none yet
+   * @param claim the sender's request to join as a manager, or null if the sender only asks for the
+   *     other member's status
    */
   public record Greeting(Standing standing, @Nullable NodeId node, @Nullable Claim claim) {}
 

@@ -39,7 +39,10 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
     return mine;
   }
 
-  /** The gRPC call that carries all streams of one follower. */
+  /**
+   * The gRPC call from one follower to the leader. It multiplexes all streams that the follower has
+   * opened to tasks.
+   */
   private final class Call extends ServerCall.Listener<ToStream> {
     private final ServerCall<ToStream, FromStream> call;
     private final Outbox<FromStream> outbox;
