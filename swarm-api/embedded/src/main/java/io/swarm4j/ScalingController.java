@@ -259,7 +259,10 @@ final class ScalingController implements Controller {
           : OptionalDouble.of((double) nanos / span.toNanos());
     }
 
-    /** Checks whether all the given tasks were already ready when the load was last sampled. */
+    /**
+     * Checks whether the previous load sample covers all the given tasks. A sample covers only the
+     * tasks that were ready when it was taken.
+     */
     synchronized boolean knows(List<Task> tasks) {
       return tasks.stream().allMatch(task -> earlier.containsKey(task.id()));
     }

@@ -299,8 +299,8 @@ public interface Services {
   }
 
   /**
-   * Lets a service update that is on hold (a held release) proceed, asynchronously. See {@link
-   * #promote} for the details and the possible failures.
+   * Asynchronously continues a service update that is on hold. See {@link #promote} for the details
+   * and the possible failures.
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the updated service

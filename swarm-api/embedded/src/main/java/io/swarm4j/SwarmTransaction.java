@@ -152,15 +152,14 @@ public interface SwarmTransaction {
   void removeService(String name);
 
   /**
-   * Lets a service update that is waiting for promotion (a held release) proceed, as {@link
-   * Services#promote} does.
+   * Continues a service update that is on hold, as {@link Services#promote} does.
    *
    * @param service the name of the service
    */
   void promote(String service);
 
   /**
-   * Aborts a service update that is on hold (a held release), as {@link Services#abort} does.
+   * Aborts a service update that is on hold, as {@link Services#abort} does.
    *
    * @param service the name of the service
    */

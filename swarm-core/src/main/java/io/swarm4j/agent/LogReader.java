@@ -38,8 +38,8 @@ final class LogReader implements Runnable {
   }
 
   /**
-   * Records a wake-up, and returns whether the caller must submit this reader to an executor
-   * because it is not running already.
+   * Records that this reader has new work. Returns true if the reader is neither running nor
+   * closed, in which case the caller must submit the reader to an executor.
    */
   boolean needsThread() {
     return !closed && wakeUps.getAndIncrement() == 0;

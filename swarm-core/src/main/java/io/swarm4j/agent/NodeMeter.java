@@ -37,8 +37,8 @@ final class NodeMeter {
   private static final Duration RUNTIME_LIMIT = UsageRequest.LIMIT.minusMillis(500);
 
   /**
-   * How long this node keeps the resource usage totals that the leader has not stored yet. The
-   * leader stores a total well within this time.
+   * How long this node keeps a copy of a task's cumulative resource usage, in case the leader
+   * changes before it has stored that usage. The leader stores the usage well within this time.
    */
   private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 

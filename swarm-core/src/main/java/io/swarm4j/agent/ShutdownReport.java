@@ -80,8 +80,9 @@ final class ShutdownReport {
   }
 
   /**
-   * Signals that no more statuses will be added. Completes {@code done} once the leader has
-   * acknowledged all statuses, the report has been abandoned, or {@link #LIMIT} has passed.
+   * Signals that no more task statuses will be added to this report. Completes {@code done} when
+   * the leader has acknowledged all statuses, when sending has been given up after repeated
+   * failures, or when {@link #LIMIT} has passed.
    */
   void finish(CompletableFuture<Void> done) {
     finished = done;

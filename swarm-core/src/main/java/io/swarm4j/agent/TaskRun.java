@@ -376,8 +376,9 @@ final class TaskRun {
   }
 
   /**
-   * Ends the task with the given status, unless its lease has expired. In that case the expiry
-   * determines the final status, because it may have caused the exit.
+   * Ends the task with the given status. If the node's lease to run the task has expired, the task
+   * ends with the status for an expired lease instead, because the expiry may have caused the task
+   * to exit.
    */
   private void end(TaskStatus own) {
     StopCause expiry = agent.expiry(this);

@@ -22,21 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the leader wait for task leases that cannot be derived from the current state. A lease is a
- * node's time-limited permission to run a fenced task, which must never overlap with its
- * replacement. There are two cases:
+ * Makes the leader wait for leases that nodes may still hold, but that the current state does not
+ * show. A lease is a node's time-limited permission to run a fenced task. A fenced task must never
+ * run at the same time as its replacement. There are two cases:
  *
  * <ul>
  *   <li>After the heartbeat period or the failover time has been shortened, a node that has not
- *       received the change still uses the old setting. Leases therefore keep their old length for
- *       a while.
- *   <li>After a recovery, a node may run a fenced task that is missing from the recovered state. No
- *       fenced task starts until the lease of such a task must have expired.
+ *       received the change still uses the old setting. The leader therefore assumes the old,
+ *       longer lease duration for a while.
+ *   <li>After the swarm's state has been recovered, a node may run a fenced task that is missing
+ *       from the recovered state. No fenced task starts until the lease of such a task must have
+ *       expired.
  * </ul>
  *
  * <p>In both cases failover is slower for a while, so that a slot never has two running tasks. The
- * remaining wait is stored as {@link FormerLeases}, which lets the next leader continue it. This
- * class is confined to the manager's loop.
+ * remaining wait is stored as {@link FormerLeases}, which lets the next leader continue waiting.
+ * This class is confined to the manager's event loop.
  */
 final class FormerTiming {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);

@@ -24,9 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops the tasks of global services on nodes that no longer satisfy the constraints or lack the
- * new image. A ready task keeps running while tasks on other nodes are starting, but for no longer
- * than the default drain timeout.
+ * Stops the task of a global service when its node no longer satisfies the service's constraints or
+ * lacks the service's new image. If the task is ready, the stop is delayed while tasks of the same
+ * service are starting on other nodes. The delay is limited to the default drain timeout.
  */
 final class GlobalMoves {
   private final Map<ServiceId, Set<TaskId>> leaving = new LinkedHashMap<>();

@@ -81,9 +81,9 @@ public final class JobWrites {
   /**
    * Returns the number of the job's next run.
    *
-   * <p>A job that the application declares in code may use this number as an idempotency key. If
-   * such a job has no schedule, it therefore skips the numbers of runs that were lost when a backup
-   * was restored. A scheduled job repeats its lost runs on purpose.
+   * <p>Restoring a backup loses the runs that started after the backup. A job that the application
+   * declares in code may use run numbers as idempotency keys, so such a job skips the numbers of
+   * the lost runs. The exception is a job with a schedule, which repeats its lost runs on purpose.
    */
   private static int nextNumber(Transaction tx, Service service, JobStatus status) {
     boolean isCalled =

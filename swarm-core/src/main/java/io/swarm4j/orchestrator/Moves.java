@@ -196,8 +196,8 @@ final class Moves {
       Takeover takeover = departure.from(task, UpdateOrder.STOP_FIRST);
       Reason why =
           task.status().reason() instanceof Reason.NodeLost gone && isConnected(tx, task)
-              // Keeps the existing reason, because the task was already lost when its node
-              // restarted.
+              // Keeps NodeLost as the reason for the replacement. The node is connected again, but
+              // the task was already lost when the node restarted.
               ? gone
               : Takeovers.reason(takeover);
       restarts.restart(tx, service, task, why, Takeovers.error(takeover));

@@ -172,11 +172,12 @@ final class ReleaseJobs {
   }
 
   /**
-   * Returns the run of a job that determines whether an update which waits for the job may proceed.
-   * Only runs numbered {@code from} or higher are considered.
+   * Returns the job run whose outcome decides whether a service update may proceed, for an update
+   * that waits for this job. Only runs with the number {@code from} or higher are considered.
    *
-   * <p>The result is a completed run whose spec is equivalent to the job's current spec, or else
-   * the latest run if it has the current spec. It is null if there is neither.
+   * <p>A completed run is preferred, provided that its spec is equivalent to the job's current
+   * spec. Otherwise the result is the latest run, provided that it uses the job's current spec. If
+   * neither exists, the result is null.
    */
   private static @Nullable JobRun decisive(Service job, JobStatus status, int from) {
     for (JobRun run : status.runs()) {

@@ -92,8 +92,8 @@ public final class RoleChanges implements Reconciler {
     }
     NodeId id = node.id();
     leaving.put(id, node.meta().version());
-    // Waits for the commit first, so that the removal from the Raft group follows any earlier
-    // admission to it.
+    // Removes the node from the Raft group only after the current transaction has been committed.
+    // This orders the removal after any earlier addition of the node to the group.
     asked
         .committed()
         .thenCompose(done -> remove.apply(id))

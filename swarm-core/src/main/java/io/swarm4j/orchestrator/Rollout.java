@@ -491,8 +491,9 @@ final class Rollout {
     }
     byNewTask.remove(next.id());
     Task later = null;
-    // Removes the replacement task unless it belongs to a move to another node. Such a task is kept
-    // so that the move's timeout continues to run.
+    // Removes the new task that could not be placed, unless its purpose is to move the old task to
+    // another node. In that case the new task is kept, so that the timeout for the move continues
+    // to run.
     if (!Takeovers.isMove(next)) {
       TaskWrites.remove(
           tx, next, "no node could take the task while its predecessor was still running");

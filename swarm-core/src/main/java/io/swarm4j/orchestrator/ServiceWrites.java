@@ -80,9 +80,10 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether a follower has written a service update that waits for jobs, based on an
-   * outdated view of the runs of those jobs. Such a write must be rejected, because a run that
-   * started earlier would count for the new update.
+   * Checks whether a service update that a follower has prepared must be rejected because the
+   * follower did not know the latest job runs. An update can wait for jobs, and it records the
+   * first run number that counts for each job. If that number is outdated, a run that started
+   * before the update would wrongly count for the update.
    */
   public static boolean overlooksRuns(Transaction newest, Service written) {
     Service present = newest.service(written.id());

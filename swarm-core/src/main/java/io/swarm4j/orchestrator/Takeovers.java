@@ -64,9 +64,10 @@ public final class Takeovers {
   }
 
   /**
-   * Returns the tasks that {@code next} takes over from and that have not been ordered to stop yet.
-   * For an update, these are all older tasks of the slot. For a move, this is only the task being
-   * moved, and not an unreachable task on another node.
+   * Returns the tasks that {@code next} replaces and that have not been ordered to stop yet. If
+   * {@code next} belongs to an update, these are all older tasks of its slot. If {@code next} moves
+   * a task to another node, the result contains only that task, even if the slot also has an
+   * unreachable task on a third node.
    */
   public static List<Task> predecessors(State state, Task next) {
     return next.takeover() == null
@@ -99,7 +100,7 @@ public final class Takeovers {
     Task last = slot.get(0);
     for (Task task : slot) {
       if (OLDEST_FIRST.compare(task, last) >= 0) {
-        last = task; // Among tasks created in the same revision, the last in the list wins.
+        last = task; // If two tasks are equally old, chooses the task that comes later in the list.
       }
     }
     for (Task task : slot) {
@@ -136,8 +137,8 @@ public final class Takeovers {
   }
 
   /**
-   * Checks whether a task was created to take over from a running task, and another task of its
-   * slot should still be running.
+   * Checks whether {@code next} was created to replace a running task, and shares its slot with
+   * another task that has not been ordered to stop.
    */
   static boolean isOneOfSeveral(State state, Task next) {
     return next.takeover() != null

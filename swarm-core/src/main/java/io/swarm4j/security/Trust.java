@@ -61,8 +61,8 @@ public record Trust(List<X509Certificate> roots) {
         return;
       } catch (CertPathValidatorException unproven) {
         if (!isAboutTime(refused)) {
-          // Keep a failure about the validity period once there is one, because it is the most
-          // informative.
+          // Remembers this failure, unless an earlier failure was about a certificate's validity
+          // period. Such a failure is the most informative one to report.
           refused = unproven;
         }
       } catch (GeneralSecurityException unfit) {

@@ -86,8 +86,9 @@ final class ContentionStory {
   }
 
   /**
-   * Returns a requirement that sets a random priority. Scheduled jobs are left unchanged, because
-   * they would preempt other tasks every minute and the swarm would never settle.
+   * Returns a spec modification that gives a service a random priority. It leaves scheduled jobs
+   * unchanged, because they would preempt other tasks every minute and the swarm would never
+   * settle.
    */
   private Demand priority() {
     int priority = 10 * chance.nextInt(3);

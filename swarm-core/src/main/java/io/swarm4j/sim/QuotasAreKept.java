@@ -114,8 +114,8 @@ final class QuotasAreKept implements Invariant {
   /**
    * Computes a scope's usage of one resource before and after a commit.
    *
-   * @param judged the state that decides which nodes are up and which tasks are extra tasks of an
-   *     update
+   * @param judged either {@code before} or {@code after}. Both computations use this state to
+   *     determine which nodes are up, and which tasks are temporary additions of an update
    */
   private record Count(State before, State after, State judged, Resource resource) {
     Count(Commit commit, boolean asBefore, Resource resource) {

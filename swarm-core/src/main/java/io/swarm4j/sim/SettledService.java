@@ -115,9 +115,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether the roll-out reports that it is waiting, and the wait is justified. It is
-   * justified if no node can take the replacement of any outdated task, or if a task that should be
-   * running is blocked indefinitely.
+   * Returns whether the service's update status says that the update is waiting, and there is a
+   * valid reason to wait. One valid reason is that none of the outdated tasks has a node that can
+   * take its replacement. The other is that a task which should be running is blocked until a user
+   * intervenes.
    */
   private boolean waitsForRoom(@Nullable UpdateStatus status) {
     return status != null

@@ -28,17 +28,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the managers of a simulated swarm as members of an application cluster, and injects faults
- * into them. The members are copies of one application that form a swarm from a configured list of
- * addresses.
+ * Simulates how copies of one application form a swarm from a configured list of addresses, and
+ * injects faults into those copies. Each copy is called a member, and becomes a manager of the
+ * swarm.
  *
- * <p>All members start powered off, with empty disks. The class owns the members, their lost disks
- * and any duplicate members that a test starts with empty disks. It runs on the simulation's single
+ * <p>All members start powered off, with empty disks. This class owns the members, and any
+ * duplicate members that a test starts with empty disks. It also keeps the disks that a fault has
+ * taken from members, so that a later fault can put them back. It runs on the simulation's single
  * thread.
  *
- * <p>While a swarm is forming, it is only a simplified model ({@link FormingSwarm}). The first
- * swarm that is completely formed switches to the real manager code, with a state that contains
- * just the managers. A second formed swarm is an invariant violation.
+ * <p>While a swarm is forming, it is represented by the simplified model {@link FormingSwarm}. The
+ * first swarm that finishes forming switches to the real manager code, with a state that contains
+ * only the managers. If a second swarm finishes forming, an invariant is violated.
  */
 final class SimulatedMembers {
   final MemberList list;

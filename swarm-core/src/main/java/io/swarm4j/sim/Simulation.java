@@ -168,7 +168,8 @@ public final class Simulation {
       cluster.check();
     }
     List<String> wrong = inconsistencies(cluster);
-    // The reconcilers are ahead of the committed state while a commit is in flight, so check again.
+    // Repeats the comparison after a pause. While a commit is in progress, the leader's components
+    // are ahead of the committed state, so a mismatch may be temporary.
     if (!wrong.isEmpty()) {
       cluster.pass(Duration.ofMillis(100));
       wrong = inconsistencies(cluster);

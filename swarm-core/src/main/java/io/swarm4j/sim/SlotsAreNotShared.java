@@ -167,7 +167,9 @@ final class SlotsAreNotShared implements Invariant {
     Takeover takeover = free.takeover();
     boolean stopsFirst = takeover != null && !takeover.startsFirst();
     if (!stopsFirst && slot.stream().filter(Task::isDesiredAlive).count() > 1) {
-      return; // Skips a start-first update, which checkSlot covers.
+      // Skips this check if the new task may start before the old task stops. The method checkSlot
+      // covers that case.
+      return;
     }
     for (Task other : Takeovers.predecessors(slot, free)) {
       if (stopsFirst && !other.state().isTerminal() && !outOfReach.contains(other.id())) {

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class UpdatesKeepTheirPace implements Invariant {
   private final Map<ServiceId, Pace> paces = new HashMap<>();
 
-  /** Tracks the slots of one service that are being replaced under one spec version. */
+  /**
+   * Tracks the slots of one service whose tasks are currently being replaced by the update to one
+   * spec version.
+   */
   private static final class Pace {
     private final long version;
     private final Map<SlotKey, TaskId> busy = new HashMap<>();
@@ -88,8 +91,8 @@ final class UpdatesKeepTheirPace implements Invariant {
   }
 
   /**
-   * Returns the new task if this change begins the replacement of an outdated task in a slot, or
-   * null otherwise.
+   * Checks whether a change of a task starts a step of a rolling update, in which one outdated task
+   * is replaced. Returns the replacement task if it does, and null otherwise.
    */
   private static @Nullable Task begins(Commit commit, Service service, Change change, Task task) {
     if (service.spec().mode().isJob() || service.isRemoved()) {

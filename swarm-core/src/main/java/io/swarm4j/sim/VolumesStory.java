@@ -48,9 +48,9 @@ final class VolumesStory extends Story {
   }
 
   /**
-   * Checks that no task is still waiting for the node that has its volume after its service has
-   * stopped requiring that volume. This must run before the simulation activates all nodes, which
-   * would unblock such tasks and hide the defect.
+   * Checks that no task still waits for the node that holds its volume, although the service no
+   * longer requires that volume. Run this check before the simulation makes all nodes active again.
+   * Activating the nodes would unblock such a task and hide the defect.
    */
   private static void requireFreed(SimulatedCluster cluster) {
     View view = cluster.view();

@@ -37,9 +37,10 @@ final class WorkloadStory extends Story {
   private final UnaryOperator<ServiceSpec> shape;
 
   /**
-   * Creates a generator that adds its steps to the plan when {@link #write} is called.
+   * Creates a generator of user actions, such as creating services. The actions are added to {@code
+   * plan} when {@link #write} is called.
    *
-   * @param shape makes final changes to the spec of each service and job that this class generates
+   * @param shape a function that is applied last to the spec of each generated service and job
    */
   WorkloadStory(Plan plan, Chance chance, UnaryOperator<ServiceSpec> shape) {
     super(plan, chance);

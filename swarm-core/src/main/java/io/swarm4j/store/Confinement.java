@@ -200,7 +200,10 @@ public final class Confinement {
     return object instanceof Scope stored && stored.name().equals(scope) ? object : null;
   }
 
-  /** Returns the cluster object as this scope sees it. A named scope gets a reduced copy. */
+  /**
+   * Returns the swarm-wide {@link Cluster} object as this scope may see it. A tenant's scope gets a
+   * copy with only the settings that affect the tenant's services.
+   */
   Cluster cluster(Cluster cluster) {
     return isTenant() ? outline(cluster) : cluster;
   }

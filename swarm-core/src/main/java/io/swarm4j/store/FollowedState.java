@@ -51,10 +51,10 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Replaces the state with a full copy received from a remote manager. Does nothing while a local
-   * store is followed.
+   * Replaces the state with a full copy that was received from a remote manager. Does nothing while
+   * the state is being read from a manager in this process, as set up by {@link #follow}.
    *
-   * @param revision the revision of the manager's state
+   * @param revision the revision of the remote manager's state
    */
   public synchronized void restart(long revision, List<StoreObject> objects) {
     if (source == null) {

@@ -232,8 +232,9 @@ final class ObjectTables {
     }
 
     /**
-     * Compares the components as the generated method would. It is declared only to accompany
-     * {@code hashCode}, which avoids the enum's identity hash because that differs between runs.
+     * Compares all record components, like the default implementation. This method is declared only
+     * because {@code hashCode} is overridden. The default hash code would use the identity hash of
+     * the enum {@code kind}, which differs between JVM runs.
      */
     @Override
     public boolean equals(@Nullable Object other) {

@@ -53,8 +53,8 @@ public final class Rewind {
   }
 
   /**
-   * Undoes the next commit and returns the changes that the commit had made. Returns an empty list
-   * at the beginning of the history.
+   * Undoes the newest commit that has not been undone yet, and returns the changes that the commit
+   * had made. Returns an empty list if the stored history has no earlier commit.
    *
    * @throws CorruptDataException if the stored history is inconsistent with the state
    */

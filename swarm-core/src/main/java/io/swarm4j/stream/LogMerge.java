@@ -68,8 +68,8 @@ final class LogMerge<T> {
     }
 
     /**
-     * Marks this log as having delivered its backlog, so that the merge no longer waits
-     * indefinitely for its next line.
+     * Records that this log has delivered all lines that existed when reading began. From now on,
+     * the merge waits only briefly for the next line of this log instead of indefinitely.
      */
     void catchUp() {
       if (!caughtUp) {

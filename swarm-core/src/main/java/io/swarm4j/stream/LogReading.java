@@ -55,8 +55,9 @@ final class LogReading implements LogSubscription {
       "some lines are missing because newer lines overwrote them before they were read";
 
   /**
-   * How long the lines of other tasks are held back while waiting for the first message from a
-   * followed log.
+   * How long to wait for the first message from a task's log when logs are read in follow mode. The
+   * lines of the other tasks are held back during this time, so that all lines can be sorted by
+   * timestamp.
    */
   static final Duration FIRST_WORD = Duration.ofSeconds(2);
 

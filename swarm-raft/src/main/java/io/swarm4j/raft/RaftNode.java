@@ -177,9 +177,10 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Registers the gRPC target of every known member with the Ratis transport, now and whenever the
-   * address book changes. The transport keeps the first target that it gets for a member.
-   * Registering the targets here ensures that they resolve through this member's own address book.
+   * Registers the gRPC target name of every known Raft member with the Ratis transport, now and
+   * whenever the address book changes. The transport keeps the first target name that it receives
+   * for a member. Registering the names here therefore ensures that the transport uses names that
+   * are resolved through the local address book.
    */
   private void introduce(AddressBook book, RaftPeer.Add transport) {
     Runnable add =
@@ -391,11 +392,13 @@ final class RaftNode implements AutoCloseable {
 
   /**
    * Returns a stage that completes when this member has applied every entry that was committed
-   * before the call. The leader supplies the commit index, and a majority confirms that the leader
-   * has not been replaced.
+   * before the call. The leader supplies the commit index, and a majority of the members confirms
+   * that the leader has not been replaced.
    *
-   * <p>The term that the majority must confirm is that of the last entry applied before the leader
-   * is contacted. Any leader that this member contacts afterwards has at least that term.
+   * <p>Before contacting the leader, this method notes the term of the last applied entry. Any
+   * leader that it reaches afterwards has at least that term. The majority is asked to confirm the
+   * noted term. If entries of a newer term have been applied in the meantime, the method starts
+   * again.
    */
   CompletionStage<@Nullable Void> read() {
     QuorumCheck check = quorum;

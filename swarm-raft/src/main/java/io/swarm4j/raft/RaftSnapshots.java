@@ -59,8 +59,9 @@ final class RaftSnapshots implements AutoCloseable {
   private static final Duration REST = Duration.ofSeconds(10);
 
   /**
-   * An early snapshot requires new log entries of at least the regular snapshot threshold divided
-   * by this number, in bytes.
+   * The divisor that gives the size threshold for an early snapshot. An early snapshot is taken
+   * before the new log entries reach the regular threshold, but only if their size in bytes is at
+   * least the regular threshold divided by this number.
    */
   private static final int SOONER = 512;
 

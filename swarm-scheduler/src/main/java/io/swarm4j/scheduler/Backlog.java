@@ -69,8 +69,8 @@ final class Backlog implements ClusterModel.Listener {
   private long tickets;
 
   /**
-   * Whether {@link #bound}, the queue of tasks with a preassigned node, needs sorting because
-   * previously rejected tasks have been queued again.
+   * Whether the queue {@link #bound} must be sorted again. This becomes necessary when tasks that
+   * did not fit on their preassigned node are put back into that queue.
    */
   private boolean hasBoundAgain;
 
@@ -236,9 +236,12 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Adds the tasks of a group that did not fit on their preassigned node to {@code released}, so
-   * that they are tried again. A task is added only if the {@linkplain ClusterModel#situationOf
-   * fingerprint} of the relevant tasks, nodes and rules has changed since it was rejected.
+   * Selects for a retry the tasks of a group that did not fit on their preassigned node, and adds
+   * them to {@code released}. A task is selected only if the relevant tasks, nodes or rules have
+   * changed since it was rejected.
+   *
+   * @param situation the current {@linkplain ClusterModel#situationOf fingerprint} of the tasks,
+   *     nodes and rules that are relevant to the group
    */
   private void release(TaskGroup group, long situation, List<Held> released) {
     Map<TaskId, Held> tasks = held.get(group);

@@ -136,9 +136,10 @@ final class Checks {
   }
 
   /**
-   * Returns the number of the first filter that rejects a node, {@link #PASS} if all filters accept
-   * it, or {@link #ABSENT} if the node does not exist. Call {@link ClusterModel#rulesFor} first,
-   * because this method uses the group's cached rules.
+   * Runs the scheduling filters for a task group on one node. Returns the number of the first
+   * filter that rejects the node, {@link #PASS} if all filters accept it, or {@link #ABSENT} if the
+   * node does not exist. Call {@link ClusterModel#rulesFor} first, because this method relies on
+   * the placement rules that it caches for the group.
    */
   int firstRefusal(TaskGroup group, int slot) {
     Node node = nodes.nodeIn(slot);

@@ -41,8 +41,9 @@ final class Leaving {
   }
 
   /**
-   * Checks whether the waiting tasks replace running tasks. Only the first task is examined,
-   * because the tasks of an update or move are queued together.
+   * Checks whether the waiting tasks are replacements for running tasks. Only the first waiting
+   * task is examined, because the replacements for one update or one move between nodes are queued
+   * together.
    */
   private static boolean takesOver(WaitingTasks waiting, State state) {
     return waiting.first(1).stream().anyMatch(id -> !before(state, id).isEmpty());

@@ -214,8 +214,8 @@ final class NodeTable {
   }
 
   /**
-   * Frees an index (slot) of this table for reuse if its node was removed and no task holds
-   * resources on that node. Returns whether the index was freed.
+   * Frees a row of this table for reuse, provided that the row's node was removed and no task holds
+   * resources on that node. Returns whether the row was freed.
    */
   boolean freeIfUnused(int slot) {
     if (nodes[slot] != null || held[slot] > 0 || !slots.remove(ids[slot], slot)) {

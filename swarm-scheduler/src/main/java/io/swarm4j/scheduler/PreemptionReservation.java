@@ -30,8 +30,9 @@ final class PreemptionReservation {
   }
 
   /**
-   * Applies a change to the cluster model, and pauses or resumes nodes in the model as preempted
-   * tasks stop.
+   * Applies a change to the scheduler's model of the cluster. The model shows a node as paused
+   * while preempted tasks are still stopping on it, and shows the node's real availability again
+   * once they have terminated.
    */
   void apply(Change change, State state) {
     if (change.after() instanceof Node node && ending.containsKey(node.id())) {

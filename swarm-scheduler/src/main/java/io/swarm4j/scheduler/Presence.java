@@ -16,11 +16,10 @@ final class Presence {
   private long version;
 
   /**
-   * Creates the counts of a service's tasks for each value of a node attribute. The first call of
-   * {@link #refresh} computes them.
+   * Creates an instance without counts. The first call of {@link #refresh} computes the counts.
    *
-   * @param tasks the number of the service's active tasks on each node, keyed by {@link NodeTable}
-   *     slot
+   * @param tasks the number of the service's active tasks on each node, keyed by the node's index
+   *     in the {@link NodeTable}
    */
   Presence(NodeTable nodes, IntCounts tasks, Topology topology) {
     this.nodes = nodes;

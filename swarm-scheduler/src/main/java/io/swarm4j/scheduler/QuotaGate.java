@@ -66,8 +66,8 @@ final class QuotaGate {
   }
 
   /**
-   * Starts a scheduling round. Discards the cached usage, and records which scopes the changes
-   * affect.
+   * Starts a scheduling round. Discards the cached resource usage of all scopes. If the changes may
+   * affect a scope whose tasks are waiting for quota, marks that scope for another check.
    */
   void follow(List<Change> changes, State state) {
     usages.clear();

@@ -288,8 +288,9 @@ final class RuleBook {
   }
 
   /**
-   * Returns the services that form a cycle of required affinities with the group's service,
-   * directly or through other services.
+   * Returns the services that are in an affinity cycle with the task group's service. In such a
+   * cycle, each service must run near every other service, directly or through further services.
+   * Returns an empty set if there is no cycle.
    */
   private Set<ServiceUsage> cycleOf(TaskGroup group) {
     String name = nameOf(group);

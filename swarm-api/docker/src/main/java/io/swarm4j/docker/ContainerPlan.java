@@ -163,9 +163,9 @@ record ContainerPlan(
       nameservers.addAll(dns.nameservers());
       config.withDnsSearch(dns.search().toArray(String[]::new)).withDnsOptions(dns.options());
     }
-    // Puts the swarm's DNS server first if the task is on an overlay network. There the server can
-    // identify the task, and it refuses queries for external names so that they go to the task's
-    // own servers.
+    // Lists the swarm's DNS server first if the task is on an overlay network, and last otherwise.
+    // On an overlay network, the swarm's server can identify the task. It refuses the task's
+    // queries for external names, so that they go to the servers in the task's spec.
     nameservers.addAll(
         networks.endpoints().isEmpty() ? nameservers.size() : 0, networks.nameservers());
     if (!nameservers.isEmpty()) {

@@ -169,9 +169,10 @@ final class EngineNetworks {
   }
 
   /**
-   * Returns the bridge driver's options for an overlay. On Docker 28 and newer, the options disable
-   * the engine's filtering of incoming packets. The data plane isolates the overlays itself, and
-   * could not override the rules of these engines' firewall.
+   * Returns the options of the Docker bridge network that represents an overlay network. On Docker
+   * 28 and newer, the options disable Docker's filtering of incoming packets, because the swarm's
+   * firewall rules could not override that filtering. The swarm isolates the overlay networks with
+   * its own rules.
    */
   private Map<String, String> options(Overlay overlay, int mtu) {
     Map<String, String> options = new LinkedHashMap<>();

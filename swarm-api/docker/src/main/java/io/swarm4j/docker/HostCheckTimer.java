@@ -21,8 +21,9 @@ import java.util.function.Supplier;
  */
 final class HostCheckTimer {
   /**
-   * The interval of checks while no change is reported. These checks find changes that no monitor
-   * reports, such as a new chain policy or the first use of legacy iptables.
+   * The interval at which the host's network configuration is checked when no change notification
+   * arrives. These checks find changes that cause no notification, such as a new policy of a
+   * firewall chain or the first use of legacy iptables.
    */
   static final Duration SLOW_POLL = Duration.ofMinutes(1);
 

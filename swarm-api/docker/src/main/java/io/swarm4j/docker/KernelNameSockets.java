@@ -39,7 +39,8 @@ final class KernelNameSockets implements AutoCloseable {
   }
 
   /**
-   * Makes the server listen on exactly the given overlays. This method must be called on the loop.
+   * Makes the node's DNS server listen on the given overlay networks, and stop listening on all
+   * others. This method must be called on this object's event loop.
    */
   void listenOn(Map<NetworkId, Overlay> overlays) {
     Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();

@@ -50,9 +50,9 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
   }
 
   /**
-   * Returns empty credentials that name the image's registry. docker-java would name Docker Hub by
-   * default, and an engine that stores images in containerd, such as Docker 29, sends credentials
-   * only to the named registry.
+   * Returns credentials that contain only the address of the image's registry. Without an address,
+   * docker-java would fill in Docker Hub. The address matters because an engine that stores images
+   * in containerd, such as Docker 29, sends credentials only to the registry at that address.
    */
   private static AuthConfig blank(String image) {
     return new AuthConfig().withRegistryAddress(StoredLogins.registry(image));

@@ -19,8 +19,8 @@ import java.util.Objects;
  */
 final class StartingContainer {
   /**
-   * How many times a new process is checked, because it may join the container's cgroup some time
-   * after its creation.
+   * How many times a new process is checked for membership in the container's cgroup. One check is
+   * not enough, because a process may join the cgroup some time after its creation.
    */
   private static final int LOOKS = 10;
 

@@ -156,8 +156,8 @@ public final class ComposeFile {
     Yaml root = documents.get(0);
     for (Yaml next : documents.subList(1, documents.size())) {
       if (root instanceof Yaml.Mapping) {
-        // A document that is not a mapping is not merged but kept, so that it is rejected later for
-        // that reason.
+        // Merges the next YAML document only if it is a mapping. Any other document replaces the
+        // result, so that the file is rejected later for not being a mapping.
         root = next instanceof Yaml.Mapping ? merge.merge(root, next) : next;
       }
     }

@@ -220,8 +220,9 @@ final class Reading {
   }
 
   /**
-   * Returns a redactor that hides the values of the variables that were substituted at the given
-   * path, at its ancestors or at its descendants.
+   * Returns a redactor for error messages about one key of the compose file. The redactor hides the
+   * values of the variables that were substituted in that key, in the keys that contain it, and in
+   * the keys below it.
    */
   private Redactor redactor(String path) {
     Map<String, String> values = new TreeMap<>();

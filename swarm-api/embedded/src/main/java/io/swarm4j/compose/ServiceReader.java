@@ -222,8 +222,8 @@ final class ServiceReader {
   private static EndpointSpec endpoint(ComposeFields service, ComposeFields deploy) {
     EndpointSpec.EndpointMode mode = DeployReader.endpointMode(deploy);
     List<Placed<PortSpec>> ports = PortReader.published(service);
-    // Lists only the ports that have a fixed published port, because the indexes in the errors of
-    // EndpointSpec count only those ports.
+    // Collects the positions in the compose file of the ports with a fixed published port.
+    // EndpointSpec identifies an invalid port by its index, and that index counts only these ports.
     List<Value> fixed =
         ports.stream().filter(port -> port.spec().published() != 0).map(Placed::at).toList();
     Origins origins = Origins.at(service.at("ports")).putAll("ports", fixed);

@@ -109,7 +109,10 @@ final class Vocabulary {
     return harmless.contains(key);
   }
 
-  /** Returns whether the reader converts the key to its swarm equivalent. */
+  /**
+   * Returns whether a Docker Compose key is converted to the equivalent swarm setting when the file
+   * is read, as {@code restart} is.
+   */
   boolean translates(String key) {
     return translated.contains(key);
   }

@@ -61,8 +61,9 @@ public interface NodeSeat {
   }
 
   /**
-   * Returns whether the node is a manager that currently knows of no leader, and therefore answers
-   * from {@link #local}. The default implementation returns false.
+   * Returns whether the node is a manager that currently knows of no leader. Such a node answers
+   * requests from its own copy of the state, which {@link #local} returns. The default
+   * implementation returns false.
    */
   default boolean isLeaderless() {
     return false;

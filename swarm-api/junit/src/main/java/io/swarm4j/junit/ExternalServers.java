@@ -114,9 +114,9 @@ final class ExternalServers {
   }
 
   /**
-   * Forwards a client's connection to the external server in both directions. The server is
-   * connected through a channel, so that the interrupt at the end of the task closes the
-   * connection.
+   * Copies data in both directions between a client and the external server. The connection to the
+   * server is a {@link SocketChannel}, because a channel closes when its thread is interrupted at
+   * the end of the task.
    */
   private static void forward(JvmTask task, Socket client, InetSocketAddress address)
       throws IOException, InterruptedException {

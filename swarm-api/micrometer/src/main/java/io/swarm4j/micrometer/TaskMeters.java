@@ -27,8 +27,8 @@ final class TaskMeters {
   private final Map<Class<?>, Counter> ended = new HashMap<>();
 
   /**
-   * The time at which each slot lost its task. An entry is removed when a task runs in the slot
-   * again.
+   * For each slot that awaits a replacement task, the time at which its task ended unexpectedly or
+   * its node went down. An entry is removed when a task runs in the slot again.
    */
   private final Map<Place, Instant> losses = new HashMap<>();
 

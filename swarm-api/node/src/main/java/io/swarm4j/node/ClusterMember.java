@@ -531,8 +531,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
         || !MemberReplacement.isReplaced(part.view(), asker)) {
       return CompletableFuture.completedFuture(new Reply(own, null));
     }
-    // Catches up with the log before it reports that the asking node was replaced, because a
-    // deposed leader may not know that node yet.
+    // Checks again after catching up with the Raft log, before telling the calling node that it has
+    // been replaced. This manager may be a deposed leader that does not know the calling node yet.
     return part.caughtUp()
         .thenApply(
             now ->

@@ -22,12 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds and signals all processes of a task, including those that have left its process group.
+ * Finds and signals all processes of a task, including those that have left the task's process
+ * group.
  *
- * <p>The task's main process leads its own session. A process that leaves that session is still
- * found through its parent, through the task marker in its environment, or through its {@link
- * LimitMark}. On a system without {@code /proc}, only the process group and the descendants of the
- * main process are found. Thread-safe; methods block.
+ * <p>The task's main process leads its own Unix session. A process that leaves that session is
+ * still found in one of three ways: through its parent, through an environment variable that
+ * identifies the task, or through a resource limit that identifies the task (see {@link
+ * LimitMark}). On a system without {@code /proc}, only the process group and the descendants of the
+ * main process are found.
+ *
+ * <p>This class is thread-safe, and its methods block.
  */
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);

@@ -48,8 +48,9 @@ final class Settings implements IParameterPreprocessor {
   private static final String PREFIX = "SWARM_";
 
   /**
-   * Matches the setting names that an error message may quote. Any other text could be the end of a
-   * token that an editor has wrapped onto a new line.
+   * Matches the unknown setting names that are safe to quote in an error message. Any other text is
+   * hidden, because it could be the end of a secret token that an editor has wrapped onto a new
+   * line of the settings file.
    */
   private static final String PLAIN_NAME =
       "[a-zA-Z][a-z]{0,14}([._-][a-z]{1,15}){0,3}|[A-Z_]{1,30}";

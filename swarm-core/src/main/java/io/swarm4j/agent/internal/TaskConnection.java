@@ -25,13 +25,13 @@ public final class TaskConnection {
   private TaskConnection() {}
 
   /**
-   * Connects to a task that shares the machine's network stack. The connection is refused unless
-   * the port is known to be the task's, because another program may listen on the same port on all
-   * addresses. This method blocks.
+   * Connects to a port of a task that shares the machine's network stack. Another program may
+   * listen on the same port on all addresses, so this method refuses to connect unless the
+   * listening socket is known to belong to the task. This method blocks.
    *
    * @param own the socket address at which the task would listen on {@code port}
-   * @param known whether the caller already knows that the port is the task's. If false, the
-   *     kernel's socket tables are checked
+   * @param known true if the caller already knows that the task owns the port, or false to check
+   *     that in the kernel's socket tables
    */
   public static Interaction openShared(
       InetSocketAddress own, int port, boolean known, ExecStreams streams, BlockingWork work)

@@ -99,13 +99,12 @@ final class LiveTask implements JvmTask {
   /**
    * Creates a task that has not been started yet.
    *
-   * @param awaitedPorts the declared ports, which must all be open before the task counts as
-   *     serving
-   * @param held reports whether the task's lease is still valid; it is polled because the stop
-   *     request after an expiry may arrive late
-   * @param work the executor for the teardown, which blocks
+   * @param awaitedPorts the ports on which the task must listen before it counts as serving
+   * @param held reports whether the node's lease to run the task is still valid. It is polled,
+   *     because the request to stop the task may arrive late after the lease has expired
+   * @param work the executor that runs the blocking steps of stopping the task
    * @param lingering receives a description of the threads that keep the task from ending
-   * @param ended receives the outcome, exactly once
+   * @param ended receives the task's outcome, exactly once
    */
   LiveTask(
       TaskContext context,

@@ -40,9 +40,11 @@ final class ThreadOwnership {
   private final boolean fenced;
 
   /**
-   * Creates the rules that decide which threads belong to one task. A class counts as the task's
-   * code if the first two segments of its package, such as {@code com.acme}, match those of one of
-   * the {@code entryPoints}.
+   * Creates the rules that decide which threads belong to one task.
+   *
+   * @param entryPoints the objects that implement the task. Another class is considered part of the
+   *     task's code if its package begins with the same two segments, such as {@code com.acme}, as
+   *     the package of one of these objects
    */
   ThreadOwnership(Collection<?> entryPoints, boolean fenced) {
     this.fenced = fenced;
@@ -77,8 +79,8 @@ final class ThreadOwnership {
     }
     Thread.State state = thread.getState();
     if (has(stack, DELAYS, "take") || waitsInTimer(stack)) {
-      // An idle timer or scheduled executor waits without a timeout. A timed wait counts as busy,
-      // because it means that work is scheduled.
+      // Counts a timer or scheduled executor thread as working unless it waits without a timeout. A
+      // wait with a timeout means that work is scheduled.
       return state != Thread.State.WAITING;
     }
     return state != Thread.State.TERMINATED && !has(stack, POOL, "getTask");

@@ -27,8 +27,8 @@ public sealed interface ToManager {
    * @param address the address at which the node's tasks and published ports are reached
    * @param inventory the tasks that the node currently has, or null if the node does not report
    *     them
-   * @param remembered the usage totals that a manager's node has kept, because an earlier leader
-   *     may not have stored them
+   * @param remembered the cumulative resource usage of tasks that an earlier leader may not have
+   *     stored. A node that is a manager keeps these values for the next leader
    * @param clock the node's wall-clock time, or null from nodes of older versions
    */
   record Register(

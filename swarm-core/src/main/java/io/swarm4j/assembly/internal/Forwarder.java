@@ -38,19 +38,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits requests that change the swarm's state, on any manager. The leader runs a request itself.
- * A follower runs the request on its own copy of the state, and sends the resulting changes to the
- * leader to commit.
+ * Runs requests that change the swarm's state, whether this manager is the leader or a follower.
+ * The leader runs a request itself. A follower runs the request on its own copy of the state, and
+ * sends the resulting changes to the leader, which commits them.
  *
- * <p>A request that writes is confirmed by its commit. A request that writes nothing, because there
- * is nothing to change or it is rejected, is treated as a read. Its result counts only after the
- * read barrier has shown that this manager's state is current. That protects against both a lagging
- * follower and a leader that was replaced without knowing it.
+ * <p>A request that writes is confirmed by its commit. A request writes nothing if there is nothing
+ * to change or if the request is rejected. Such a request is treated as a read, and its result is
+ * returned only after this manager has confirmed that its state is current. This check is called
+ * the read barrier. It detects both a lagging follower and a leader that was replaced without
+ * knowing it.
  *
- * <p>If the leader refuses a write, the request runs again. A refusal does not prove that an
- * earlier copy of the write has not committed, so each retry first rules that out. It checks the
- * log if this manager has seen every entry since, and otherwise the {@linkplain RequestReceipts
- * receipts}, which are the stored records of applied requests.
+ * <p>If the leader refuses a write, the request runs again. An earlier attempt may have been
+ * committed despite the refusal, so each retry first rules that out. If this manager has seen every
+ * log entry since that attempt, the retry checks the log. Otherwise it checks the {@linkplain
+ * RequestReceipts receipts}. A receipt is a stored record that a request was applied.
  */
 public final class Forwarder implements AutoCloseable {
   /** The interval at which a waiting request checks whether the local replica has caught up. */
@@ -432,9 +433,9 @@ public final class Forwarder implements AutoCloseable {
   /**
    * A write that was sent to the leader.
    *
-   * @param value the value that the request returned when it made this write
-   * @param getsReceipt whether every possible leader would store a receipt with the write, which
-   *     records that the write was applied
+   * @param value the value that the request returned in the attempt that produced this write
+   * @param getsReceipt whether every manager that may be the leader would store a receipt when it
+   *     commits this write. A receipt is a record that the write was applied
    */
   private record Sent<T>(Write write, T value, boolean getsReceipt) {}
 

@@ -54,8 +54,9 @@ public interface LeaderLink {
     }
 
     /**
-     * Returns a copy of this write that lists what the request has read (its premises), as declared
-     * by the request's result. Returns this write if the result declares no premises.
+     * Returns a copy of this write that also lists the objects that the request has read, so that
+     * the leader can check them for conflicts. The list comes from {@code result} if that is a
+     * {@link Premise.Stated}. Otherwise this write is returned unchanged.
      */
     Write stating(@Nullable Object result) {
       return result instanceof Premise.Stated stated

@@ -122,9 +122,9 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Makes the manager compress the swarm's history of changes on a separate thread with the given
-   * name, instead of on the manager's loop when the loop needs it. Must be called before the
-   * manager is opened.
+   * Makes the manager compress its history of changes on a background thread with the given name.
+   * By default, the manager's event loop compresses the history itself when that becomes necessary.
+   * Must be called before the manager is opened.
    */
   public ManagerAssembly packingHistoryOn(String thread) {
     HistoryPacker own = new HistoryPacker(() -> time.newLoop(thread));

@@ -26,8 +26,9 @@ public record RequestContext(
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The number of attempts that a request gets even after its deadline. An outage may have used up
-   * the time, and a conflict is likely right after an outage.
+   * The minimum number of times that a request is tried when it conflicts with other writes, even
+   * if its deadline has passed. An outage may have used up the request's time, and write conflicts
+   * are likely right after an outage.
    */
   private static final int MIN_ATTEMPTS = 4;
 

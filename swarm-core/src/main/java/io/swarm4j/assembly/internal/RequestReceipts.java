@@ -89,8 +89,8 @@ public final class RequestReceipts {
   }
 
   /**
-   * Returns the highest revision whose receipt (the stored record that a request was applied) has
-   * been deleted, or 0 if no receipt has been deleted.
+   * Returns the highest revision whose receipt has been deleted, or 0 if no receipt has been
+   * deleted. A receipt is a stored record that a request was applied.
    */
   static long horizon(State state) {
     Supplier<Optional<StoredRecord>> read =

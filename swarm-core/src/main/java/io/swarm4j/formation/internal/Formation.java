@@ -305,8 +305,9 @@ public final class Formation {
   private void answered(
       String address, Peer peer, @Nullable Standing answer, @Nullable Throwable failed) {
     if (peers.get(address) != peer) {
-      // Ignores a stale response, whose request was sent before this member's last step, such as
-      // founding or joining a swarm.
+      // Ignores an outdated response. Since the request was sent, this member has completed an
+      // action such as founding or joining a swarm, or has dropped the address from its list of
+      // peers.
       return;
     }
     // Treats a response with state but without a swarm id as no response. Up to version 0.3.0, a
@@ -363,9 +364,10 @@ public final class Formation {
   }
 
   /**
-   * Reports each new conflict between the members' configurations or data once. If the local
-   * manager has not started, also reports what it is waiting for, but only after polling has slowed
-   * to the maximum interval.
+   * Reports the problems that keep the cluster from forming. Each conflict between the members'
+   * configurations or data is reported once. If the local manager has not started, this method also
+   * reports what the manager is waiting for. That report is delayed until the interval for polling
+   * the other members has grown to its maximum.
    */
   private void report(Survey survey) {
     List<String> conflicts = survey.conflicts();

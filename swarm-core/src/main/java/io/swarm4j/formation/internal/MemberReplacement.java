@@ -20,17 +20,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits a member that starts with an empty disk to one of the cluster's manager positions. This is
- * the leader's side of {@link Formation}.
+ * Admits a process with an empty disk as a manager of a cluster that has a configured number of
+ * managers. This class runs on the leader, and is the counterpart of {@link Formation}.
  *
- * <p>Such a member has lost its votes and its log, so it must not return under its old identity.
- * The old node is demoted first, which removes it from the Raft group. A new node then inherits its
- * labels and availability. The old node is deleted afterwards, and its fenced tasks keep their
- * leases.
+ * <p>A manager with an empty disk has lost its Raft votes and its log, so it must not return under
+ * its old node identity. The old node is first demoted, which removes it from the Raft group. A new
+ * node then inherits the old node's labels and availability. The old node is deleted afterwards.
+ * Its fenced tasks, which must never overlap with their replacements, keep their leases.
  *
- * <p>A cluster that is configured with a DNS name has one spare position for the surge instance of
- * a rolling deployment. That instance is ready only when it votes, and an old instance is stopped
- * only when the new one is ready. The spare position is released as soon as a member is down.
+ * <p>A cluster that finds its members through a DNS name may temporarily have one extra manager. A
+ * rolling deployment needs this, because it stops an old instance only when a new instance is
+ * ready, and the new instance is ready only when it votes. As soon as a member is down, the cluster
+ * returns to its configured size.
  */
 public final class MemberReplacement {
   /**
@@ -89,8 +90,9 @@ public final class MemberReplacement {
     }
     List<Node> vacant = tx.nodes().stream().filter(MemberReplacement::isVacant).toList();
     if (vacant.stream().anyMatch(node -> node.role() == NodeRole.MANAGER)) {
-      // Makes the new member retry later, because a manager is still being demoted. The Raft group
-      // changes by one member at a time, and must never exceed its configured size.
+      // Makes the new member retry later, because a manager that is being replaced has not left the
+      // Raft group yet. The Raft group changes by one member at a time, and must never exceed its
+      // configured size.
       return null;
     }
     Optional<Node> predecessor =

@@ -75,8 +75,9 @@ record Survey(
   }
 
   /**
-   * Checks whether the responses show that the local member's swarm can never finish forming,
-   * because fewer than a majority of the members have its state.
+   * Checks whether the swarm that the local member has begun to form can never finish forming. That
+   * is the case if the members' responses show that fewer than a majority of them have this swarm's
+   * state on disk.
    */
   boolean isDeadEnd() {
     return isComplete()

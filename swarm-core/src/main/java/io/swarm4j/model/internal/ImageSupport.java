@@ -6,12 +6,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranks how a node can obtain an image, from worst to best.
+ * The ways in which a node can obtain an image, ordered from worst to best. A node either lacks the
+ * image, can pull it from a registry, or has it registered locally.
  *
- * <p>Among the nodes that a service allows, only those with the best rank receive its new tasks. An
- * image name that is registered as Java code is therefore never pulled from a registry. If no node
- * can obtain the image, all nodes rank equally. The task is then scheduled anyway and its node
- * rejects it with an explanation, which also fails a rolling update.
+ * <p>Among the nodes on which a service may run, only the nodes with the best value receive the
+ * service's new tasks. If one of them has the image name registered as Java code, the image is
+ * therefore never pulled from a registry. If no node can obtain the image, the task is scheduled
+ * anyway. Its node then rejects the task with an explanation, which also makes a rolling update
+ * fail.
  */
 public enum ImageSupport {
   LACKS,

@@ -27,9 +27,10 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
   }
 
   /**
-   * Returns whether the swarm has a failover time, which is a configured limit on how long work may
-   * take to move off a lost node. In that case, a node is marked as down as soon as its lease has
-   * expired, and a node that shuts down hands its tasks over to other nodes.
+   * Returns whether a failover time is configured for the swarm. The failover time limits how long
+   * it may take to move the tasks of a lost node to other nodes. If it is configured, a node is
+   * marked as down as soon as its lease has expired, and a node that shuts down hands its tasks
+   * over to other nodes.
    */
   boolean hasFailoverTime();
 

@@ -117,8 +117,8 @@ public final class Redactor {
     } else if (isShown) {
       shown.add(value.toString());
     } else {
-      // A placeholder only names a value, and that value is hidden under its own name. Hide just
-      // the literal text around the placeholders.
+      // Hides only the literal text around template placeholders such as {{.Task.ID}}. A
+      // placeholder only refers to another value, and that value is hidden separately.
       for (String literal : PLACEHOLDER.split(value.toString(), -1)) {
         hideValue(path, literal);
       }

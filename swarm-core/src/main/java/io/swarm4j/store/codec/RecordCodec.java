@@ -158,11 +158,13 @@ public final class RecordCodec {
   }
 
   /**
-   * Converts a value to a form that nodes of the given feature level can read, skipping the parts
-   * that it shares with a previous version of the value.
+   * Converts a value to a form that nodes with the given feature level can read. Nested values that
+   * are shared with {@code known} need no conversion, and are skipped.
    *
-   * @param known a previous version that is already valid at that level, or null if there is none
-   * @throws FeatureLevelException if a part has no older equivalent; the message names that part
+   * @param known a previous version of the value that is already valid at that level, or null if
+   *     there is none
+   * @throws FeatureLevelException if a nested value cannot be expressed at that level; the message
+   *     names that value
    */
   public <T> T atLevel(Class<T> type, T value, @Nullable T known, int level) {
     if (level >= FeatureLevel.LATEST) {

@@ -356,8 +356,9 @@ public final class DurableLog implements Log {
     }
 
     /**
-     * Deletes the encryption keys that are older than every key that has been used for decryption
-     * so far. Call this only after the whole log has been read.
+     * Deletes the old encryption keys that the log no longer needs. These are the keys that precede
+     * the oldest key used for decryption so far. Call this method only after the whole log has been
+     * read, so that every needed key has been used.
      */
     void forgetWhatIsNotNeeded() {
       vault.store(vault.ring().from(seal.oldestOpened()));

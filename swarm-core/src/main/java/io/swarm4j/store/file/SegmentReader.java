@@ -98,9 +98,12 @@ final class SegmentReader {
   }
 
   /**
-   * Classifies the data after the last readable record. This applies only to the newest segment.
+   * Determines what follows the last readable record of the segment: only zeros, the marker of a
+   * clean close, or the remains of an interrupted write. Call this method only for the newest
+   * segment of the log.
    *
-   * @throws DamageException if the data is damage rather than an interrupted write
+   * @throws DamageException if the data after that record is damaged in a way that no interrupted
+   *     write explains
    */
   Tail judgeTail() {
     Frame mark = Frame.read(bytes, position, firstIndex);

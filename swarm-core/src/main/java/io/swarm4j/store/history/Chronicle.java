@@ -44,8 +44,10 @@ public final class Chronicle {
   private static final int LEAST = 64;
 
   /**
-   * The newest batch of commits may hold one change for this many bytes of the history's size
-   * limit. This limits the batch to a sixteenth of the history.
+   * The divisor that limits the batch in which new commits are collected. The maximum number of
+   * changes in that batch is the history's size limit in bytes divided by this number. A change
+   * takes about {@link #BYTES_PER_CHANGE} bytes, so the batch takes at most a sixteenth of the
+   * history.
    */
   private static final int SIZE_PER_CHANGE = 512;
 

@@ -163,8 +163,9 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     private int count;
 
     /**
-     * Creates a group of tasks that changed in the same way, with an initial capacity for the given
-     * number of tasks.
+     * Creates an empty group for the undo data of tasks that changed in the same way.
+     *
+     * @param tasks the expected number of tasks, which determines the initial size of the buffer
      */
     Group(U undo, int tasks) {
       this.undo = undo;

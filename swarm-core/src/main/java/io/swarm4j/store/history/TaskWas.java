@@ -11,16 +11,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that a task had before an update, which the change history keeps in order to undo the
- * update. Fields that the update did not change are null or empty.
+ * The values that a task had before a change. The history stores them so that the change can be
+ * undone. Fields that did not change are null or empty.
  *
- * @param moved whether the update changed the task's node
+ * @param moved whether the task's node changed
  * @param nodeId the previous node if {@code moved} is true, or null if the task had no node
  * @param state the previous state, or null if the whole status is unchanged
- * @param reason the previous reason in the task's status, or null if the task was progressing
- *     normally or was waiting for the task that it replaces
- * @param waited whether the task was waiting for the task that it replaces; the id of that task is
- *     stored separately
+ * @param reason the previous reason in the task's status. It is null if the task was progressing
+ *     normally, or if {@code waited} is true
+ * @param waited whether the task was waiting for the older task that it replaces. The id of the
+ *     older task is stored separately
  */
 record TaskWas(
     @Nullable TaskState desiredState,

@@ -190,8 +190,8 @@ public final class VolumeClaims {
    */
   private enum Occasion {
     /**
-     * The task was assigned to a node, but may never start there. If the task's volume is already
-     * recorded on another node, that record is kept.
+     * The task was assigned to a node, but may never start there. If the swarm has already recorded
+     * another node as the location of the task's volume, that location is kept.
      */
     ASSIGNED,
     /**

@@ -202,8 +202,9 @@ final class AllocatorState {
   }
 
   /**
-   * Queues the task's node if the task has just been assigned to it or has terminated, because the
-   * node may then need addresses on other networks.
+   * Marks the task's node for another check of its network addresses if the task has just been
+   * assigned to the node or has terminated. The networks on which a node needs an address depend on
+   * its tasks.
    */
   private void markDirty(@Nullable Task before, @Nullable Task after) {
     boolean held = before != null && before.nodeId() != null && Holdings.isHolder(before);

@@ -79,9 +79,10 @@ final class NodeBook {
   }
 
   /**
-   * Allocates a node's addresses on one network, skipping any address that is also the host address
-   * of a node. That can happen if the network overlaps a host's subnet. This node would then treat
-   * the other node's address as local, and could no longer reach that node.
+   * Allocates addresses on one network to the node {@code id}, skipping any address that is also
+   * the host address of a node. Such a clash is possible if the network overlaps a host's subnet.
+   * The node {@code id} would then treat the other node's host address as local, and could no
+   * longer reach that node.
    */
   private List<Ip> allocate(Transaction tx, NetworkId network, NodeId id) {
     List<Ip> passed = new ArrayList<>();

@@ -5,13 +5,14 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceId;
 
 /**
- * Describes a resource that could not be allocated to a service, task or node.
+ * Describes a failure to allocate a resource, such as an address or a port, to a service, task or
+ * node.
  *
- * @param key what must change before a retry can succeed: the id of a network or service, or a
- *     {@link Scarce} constant
+ * @param key identifies what the failed allocation is waiting for. It is the id of the network or
+ *     service that must change before a retry can succeed, or a {@link Scarce} constant
  * @param reason the reason that is shown to users
- * @param usedUp whether the resource is exhausted, so that all other allocations that wait for the
- *     same key would fail too
+ * @param usedUp whether the resource is exhausted, so that all other allocations with the same key
+ *     would fail too
  */
 record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
 

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * Describes the addresses on which a swarm can listen on one machine.
  *
  * @param localhost whether published ports are also opened on 127.0.0.1
- * @param held tests whether an address belongs to this machine. The swarm listens on no other
- *     address, and connects to another address only if a node has reported that a task runs there
- * @param ports the port mappings if all nodes, services and tasks share one address; null if each
- *     has its own addresses
+ * @param held tests whether an address belongs to this machine. The swarm listens only on such
+ *     addresses. It connects to any other address only if a node has reported that a task runs at
+ *     that address
+ * @param ports the mapping to this machine's ports if all nodes, services and tasks share one IP
+ *     address, or null if each has its own addresses
  * @param neighbours the other machines of the swarm
  */
 public record MachineAddresses(

@@ -32,16 +32,16 @@ final class NameIndex {
   private final Map<NetworkId, Map<String, List<ServiceId>>> names;
 
   /**
-   * The services whose specs set a host name, keyed by the prefix that the host names of all their
-   * tasks share.
+   * The services whose specs set a host name for their tasks. A host name can be a template, so the
+   * key is the part at the beginning that is the same for all tasks of the service.
    */
   private final Map<String, Set<ServiceId>> hosts;
 
   /**
-   * Creates an index from its maps.
+   * Creates an index with the given content.
    *
-   * @param origin the state from which the names were read, or a later state with the same services
-   *     and networks
+   * @param origin the swarm state from which the maps were built, or a later state with the same
+   *     services and networks
    */
   private NameIndex(
       State origin,
@@ -64,7 +64,8 @@ final class NameIndex {
         && state instanceof View now
         && last.origin instanceof View before
         && now.sharesServicesAndNetworksWith(before)) {
-      // Create a new instance, so that the old state can be garbage collected.
+      // Shares the maps of the last index, but does not return that index itself. It refers to the
+      // old swarm state, which could then not be garbage collected.
       return new NameIndex(state, last.names, last.hosts);
     }
     NameIndex index = new NameIndex(state, new HashMap<>(), new HashMap<>());

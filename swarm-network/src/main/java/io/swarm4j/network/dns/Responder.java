@@ -164,7 +164,8 @@ final class Responder {
     String name = query.name();
     Answer answer = name == null ? null : zone.answer(name, query.type(), networks);
     if (answer == null && name != null && name.endsWith(Zone.SCOPES)) {
-      // Do not cache this answer, because it depends on the client and not only on its networks.
+      // Returns this answer without caching it. The cache is shared by all clients on the same
+      // networks, but this answer depends on the individual client.
       return zone.answerRouter(name, query.type(), asker);
     }
     if (answer != null && answer.code() == Wire.NO_ERROR) {

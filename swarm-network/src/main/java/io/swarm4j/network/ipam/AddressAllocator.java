@@ -89,8 +89,9 @@ public final class AddressAllocator {
   }
 
   /**
-   * Allocates addresses to a task like {@link #allocate(NetworkId, Id)}, but uses the service's
-   * fixed address for that address's family. Returns an empty list if an address is not available.
+   * Allocates a service's fixed address to one of its tasks. If the network has both IPv4 and IPv6,
+   * the task also gets an address of the other IP version, as with {@link #allocate(NetworkId,
+   * Id)}. Returns an empty list if either address is not available.
    *
    * @param fixed an address that was reserved for the service with {@link #reserve}
    */

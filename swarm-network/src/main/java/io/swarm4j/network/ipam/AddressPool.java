@@ -382,8 +382,9 @@ public final class AddressPool {
   }
 
   /**
-   * Removes an address from the queue of released addresses. The outward links of the head and the
-   * tail are not cleared, because their values are never used.
+   * Removes an address from the doubly linked queue of released addresses. The backward link of the
+   * new head and the forward link of the new tail are left stale, because their values are never
+   * used.
    */
   private void unlink(int offset) {
     int behind = links[2 * offset];

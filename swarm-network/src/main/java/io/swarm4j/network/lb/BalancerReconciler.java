@@ -221,9 +221,9 @@ final class BalancerReconciler {
   }
 
   /**
-   * Discards the state of the backends that are no longer configured and have no connections. This
-   * must run after the barrier, because until then a loop may still count a new connection to a
-   * removed backend.
+   * Discards the state of the backends that are no longer configured and have no connections. Call
+   * this method only after all event loops have passed the barrier that follows a configuration
+   * change. Until then, a loop may still count a new connection to a removed backend.
    */
   private void forgetIdleBackends(BalancerConfig config) {
     Set<String> used = new HashSet<>();

@@ -113,7 +113,7 @@ final class FrontendState {
         && (most == Integer.MAX_VALUE || target.state().active() < most);
   }
 
-  /** Returns the backends among which the next connection is assigned. */
+  /** Returns the backends that can receive new connections. */
   List<Backend> backends() {
     return route.targets().stream().map(Target::backend).toList();
   }

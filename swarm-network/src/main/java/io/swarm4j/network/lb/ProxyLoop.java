@@ -195,8 +195,8 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * Returns whether the next select must not block. That is also the case during shutdown, and
-   * while sockets wait to be closed.
+   * Returns whether the loop has work to do, so that its next select must not block. Besides queued
+   * tasks, a shutdown in progress and sockets that wait to be closed count as work.
    */
   @Override
   protected boolean hasTasks() {

@@ -159,8 +159,8 @@ final class ProxySession {
     try {
       return Mix.of(clientAddress().getAddress());
     } catch (IOException e) {
-      // Uses an arbitrary hash. The client has already disconnected, which the next step will
-      // detect.
+      // Returns an arbitrary hash, because the address of a client that has already disconnected is
+      // unavailable. The session detects the disconnect in its next step.
       return 0;
     }
   }
@@ -353,7 +353,8 @@ final class ProxySession {
 
   /**
    * Forwards the backend's remaining data to the client, and then closes the session. If the client
-   * does not accept everything at once, this method is called again until {@code cutLimit} expires.
+   * does not accept all data at once, this method is called again later. The timer {@code cutLimit}
+   * aborts the session if that takes too long.
    */
   private void passOnRest() {
     ProxySocket from = backend;

@@ -36,7 +36,9 @@ final class SnapshotBench {
                 MillionTasks.view(extent.of(MillionTasks.TASKS, 10_000)),
                 own,
                 "m1",
-                time); // The state is not kept in a variable, so that only one copy is in memory.
+                // The generated swarm state is passed directly instead of through a variable, so
+                // that it can be garbage collected before the manager loads its own copy.
+                time);
         long begin = System.nanoTime();
         try (SwarmTarget manager = SwarmTarget.single(log(own, group, time))) {
           restart[i] = seconds(begin);

@@ -169,7 +169,10 @@ final class ClusterRun implements AutoCloseable {
     cluster.awaitShares();
   }
 
-  /** Discards the disks of the two other members and restarts them from the backup. */
+  /**
+   * Erases the disks of the two members other than {@code member}, and restarts them. The first of
+   * the two starts from the backup, and the second with an empty disk.
+   */
   private void restoreBeside(int member) throws IOException, InterruptedException {
     int first = member % MemberCluster.MEMBERS + 1;
     int second = first % MemberCluster.MEMBERS + 1;

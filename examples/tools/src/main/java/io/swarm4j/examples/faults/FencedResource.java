@@ -81,8 +81,9 @@ final class FencedResource {
   }
 
   /**
-   * Records that a restore discarded the changes between two times. Scheduled runs that were due in
-   * this period may be repeated.
+   * Records that the cluster was restored from a backup, which discarded all changes between {@code
+   * backup} and {@code now}. Scheduled job runs that were due in this period are allowed to run a
+   * second time.
    */
   synchronized void restored(Instant backup, Instant now) {
     lostChanges.put(backup, now);

@@ -335,9 +335,10 @@ public final class AdmissionChain implements AutoCloseable {
     }
 
     /**
-     * Returns a function that looks up the admission hooks' decision on a proposed change. The
-     * function returns null if there is no decision, or if what the hooks read has changed in
-     * {@code state}.
+     * Returns a function that maps a requested change to the version of that change which the
+     * admission hooks have approved. The function returns null if the hooks have not reviewed the
+     * change. It also returns null if the hooks based their decision on data that has since changed
+     * in {@code state}.
      */
     private Function<Proposal, @Nullable Proposal> verdictsIn(
         Transaction tx, View state, boolean specsOnly) {

@@ -63,8 +63,11 @@ final class FieldRules<C> {
   }
 
   /**
-   * Allows the values that match a predicate for the space-separated {@code components} of a record
-   * type. The predicate is applied to each element of a collection and to each entry of a map.
+   * Adds a rule that allows the given components of a record type to have only values that match a
+   * predicate. If a component is a collection or a map, the predicate is applied to each element or
+   * entry.
+   *
+   * @param components the names of the record components, separated by spaces
    */
   <V> FieldRules<C> when(
       Class<?> type, String components, Class<V> kind, Predicate<V> allows, String accepted) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The {@link Request} that is passed to one call of an admission hook. It wraps a {@link Proposal}
- * and records the hook's changes.
+ * The {@link Request} that is passed to one call of an admission hook. It presents one requested
+ * change, a {@link Proposal}, to the hook, and records how the hook modifies that change.
  */
 final class HookRequest implements Request {
   private final View state;

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the settings with which a service's update policy makes an update wait for jobs and
- * canary tasks. It rejects jobs that cannot run, and canaries for services that cannot safely run
- * an extra task.
+ * Validates the jobs and canary tasks that a service's update policy requires before an update may
+ * proceed. A job is rejected if it cannot run. Canary tasks are rejected if the service cannot
+ * safely run an extra task.
  */
 final class ReleaseCheck {
   private ReleaseCheck() {}

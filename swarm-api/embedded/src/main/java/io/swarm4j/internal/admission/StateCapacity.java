@@ -48,8 +48,9 @@ final class StateCapacity {
   private static final int RECOUNT_AFTER = 16;
 
   /**
-   * While the manager's capacity for stored state is exhausted, the pause between two measurements
-   * of the state's size is this multiple of the time that the last measurement took.
+   * The factor that limits how often the size of the swarm's state is measured while the state is
+   * at its size limit. The pause between two measurements is the duration of the last measurement
+   * multiplied by this factor.
    */
   private static final int RECOUNT_PAUSE = 20;
 
@@ -172,9 +173,10 @@ final class StateCapacity {
   }
 
   /**
-   * Returns the number of a job's runs whose tasks count towards the capacity. A scheduled job
-   * counts its full retention in advance, because its runs start without a request that could be
-   * rejected.
+   * Returns how many runs of a job to count when estimating the memory that the job's tasks take on
+   * a manager. For a scheduled job, this is the maximum number of runs that the job keeps, even
+   * before those runs exist. Scheduled runs start without a request, so they could not be rejected
+   * later for lack of memory.
    */
   private static int keptRuns(Service service) {
     JobPolicy policy = service.spec().job();

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects changes to the service of a declared worker (a singleton, shard or job that the
- * application declares through {@link io.swarm4j.Workers}) that would break guarantees on which the
- * application's code relies.
+ * Rejects changes to the service of a declared worker if they would break guarantees on which the
+ * application's code relies. A declared worker is a singleton, shard or job that the application
+ * registers through {@link io.swarm4j.Workers}.
  */
 public final class WorkerCheck {
   private static final List<String> LABELS =

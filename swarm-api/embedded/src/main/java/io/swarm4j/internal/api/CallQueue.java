@@ -108,8 +108,8 @@ public final class CallQueue implements Reconciler {
   }
 
   /**
-   * Returns whether the swarm's feature level guarantees that every manager that may become the
-   * leader supports queued job calls.
+   * Returns whether requests to run a job may be queued. This requires a swarm feature level that
+   * guarantees support for the queue on every manager that may become the leader.
    */
   static boolean isAvailable(State state) {
     return state.cluster().featureLevel() >= LEVEL;

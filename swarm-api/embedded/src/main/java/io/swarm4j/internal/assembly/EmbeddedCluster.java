@@ -574,7 +574,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (options.dataDirectory() != null) {
       Closeables.quietly(() -> host.waiting().join(new UsageApi(host).checkpoint(), LAST_SAMPLE));
     }
-    // Delete the marker file while the managers still hold the lock on the directory.
+    // Deletes the marker file whose presence at the next start would indicate a crash. This must
+    // happen while the managers still hold the lock on the data directory.
     Closeables.quietly(previousRun);
     Closeables.quietly(new MemberGroup(options, members.all()));
     CompletableFuture<?>[] ends =

@@ -25,8 +25,8 @@ final class Members {
   private final List<ManagerAssembly> all = new ArrayList<>();
 
   /**
-   * The merged change feed of all managers, or null without fault injection. Faults can partition
-   * any manager, so no single manager is certain to see all changes.
+   * A feed that combines the changes of all managers, or null if fault injection is disabled. An
+   * injected fault can disconnect any manager, so no single manager is certain to see all changes.
    */
   private volatile @Nullable ChangeFeed merged;
 
@@ -130,16 +130,17 @@ final class Members {
   }
 
   /**
-   * Returns the swarm state from which the data planes are configured. The state comes from the
-   * same source whichever manager is the leader.
+   * Returns the swarm state that is used to configure the nodes' networking. This is the first
+   * manager's state or, with fault injection, the newest state of any manager. A change of leader
+   * therefore does not change where the state is read.
    */
   View followedView() {
     return merged != null ? known() : first().view();
   }
 
   /**
-   * Returns the feed of changes to the swarm state from which the data planes are configured (see
-   * {@link #followedView}).
+   * Returns the feed of changes to the state that {@link #followedView} returns. The nodes'
+   * networking is configured from this feed.
    */
   ChangeFeed followedFeed() {
     ChangeFeed ofAll = merged;

@@ -121,7 +121,8 @@ public record Convergences(
    */
   private @Nullable Verdict blocked(Service service) {
     if (ServiceWrites.isPaused(service)) {
-      // Returns no verdict here, because a paused update is reported with its own cause.
+      // Does not report a service with a paused update as blocked, because the pause is reported
+      // separately with its own cause.
       return null;
     }
     String failed = Blockers.failedDependency(view, service);

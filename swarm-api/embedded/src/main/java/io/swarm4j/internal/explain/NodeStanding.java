@@ -17,11 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Explains the status of nodes at one point in time.
+ * Produces explanations of the status of nodes, such as why a node still runs tasks. All
+ * explanations describe the same point in time.
  *
- * @param view the committed state
+ * @param view the committed state of the swarm
  * @param ports the published ports that could not be opened
- * @param placement explains why tasks cannot be scheduled
+ * @param placement the source of the reasons why tasks cannot be scheduled
  * @param now the current time
  */
 public record NodeStanding(

@@ -49,8 +49,8 @@ public final class WaitReasons {
           && !before.serviceId().equals(task.serviceId())) {
         return "the task of the removed service of this name is stopping: " + before.status().err();
       }
-      // The task's error, if it has one, names the dependency for which the previous task is kept
-      // running.
+      // Prefers the task's error text, if there is one. That text names the dependency that this
+      // task is waiting for while the previous task keeps running.
       String awaited = task.status().err();
       return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
     } else if (reason instanceof Reason.NoSuitableNode) {

@@ -15,10 +15,10 @@ final class Callers {
   private final Map<InetSocketAddress, Caller> bySocket = new ConcurrentHashMap<>();
 
   /**
-   * The origin of a relay's outgoing socket.
+   * Describes the traffic that a relay sends through one outgoing socket.
    *
-   * @param balanced is called on the relay loop with the backend task that the load balancer has
-   *     chosen
+   * @param balanced receives the task to which the load balancer has assigned that traffic. It is
+   *     called on the relay's event loop
    */
   record Caller(Route route, Consumer<Peer> balanced) {}
 

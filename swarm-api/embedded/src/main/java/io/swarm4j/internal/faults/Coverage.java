@@ -91,7 +91,8 @@ final class Coverage {
     List<Peer> published = new ArrayList<>();
     for (Service service : view.services()) {
       if (!service.endpoint().ports().isEmpty()) {
-        // Adds the service itself as a peer, because its tasks may start later.
+        // Adds a placeholder that stands for any task of the service, because the service's tasks
+        // may not have started yet.
         published.add(new Peer("", service.qualifiedName(), ""));
         peersOf(service.qualifiedName()).forEach(published::add);
       }

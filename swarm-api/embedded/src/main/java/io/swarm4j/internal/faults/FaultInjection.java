@@ -89,8 +89,8 @@ public final class FaultInjection implements AutoCloseable {
   }
 
   /**
-   * Wraps the on-disk log of a swarm's only manager, so that the manager loses leadership while a
-   * fault has stopped or frozen it.
+   * Wraps the on-disk log of a swarm that has only one manager. The returned log makes that manager
+   * lose its leadership while an injected fault has stopped or frozen the manager.
    */
   public Log soleLog(Log log) {
     return new SoleLog(log, rules, managers.get(0));
@@ -174,7 +174,8 @@ public final class FaultInjection implements AutoCloseable {
   }
 
   /**
-   * Wraps the name resolver of the tasks, so that their runtimes can obtain relays from it. Returns
+   * Wraps the name resolver that tasks use, so that a runtime can also ask the resolver for relays.
+   * A relay is a local proxy that applies the injected network faults to a task's traffic. Returns
    * the resolver unchanged if {@link #relay} has not been called.
    */
   public NameResolver names(NameResolver names) {

@@ -216,9 +216,9 @@ final class FaultsApi implements Faults {
   }
 
   /**
-   * Returns a rule that blocks the traffic of the node's agent and manager. Traffic from or to
-   * tasks is not affected, because the node's load balancer belongs to the data plane and keeps
-   * running.
+   * Returns a fault rule that blocks the traffic of the node's agent and manager. The rule does not
+   * block traffic from or to tasks, because the node's load balancer runs independently of the
+   * agent.
    */
   private static Rule withoutAgent(Side node) {
     return Rule.silence(

@@ -83,8 +83,8 @@ final class RelayPort implements RelayLoop.Relay {
   }
 
   /**
-   * Opens a port that accepts a single connection for a relay that has already begun to connect to
-   * its destination.
+   * Opens a listening port that accepts a single connection and passes it to {@code relay}. The
+   * relay has already begun to connect to its destination.
    */
   static RelayPort single(RelayLoop loop, StreamRelay relay) throws IOException {
     RelayPort port = new RelayPort(loop, 1, () -> relay, () -> false);

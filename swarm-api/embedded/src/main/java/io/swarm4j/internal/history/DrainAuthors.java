@@ -45,8 +45,8 @@ public final class DrainAuthors {
   }
 
   /**
-   * For each node drain that the given commit starts, adds the commit's author to the history
-   * entries that the drain caused.
+   * Adds the name of the user who drained a node to the history entries that the drain caused. Only
+   * drains that began in the given commit are handled, and the name is that of the commit's author.
    */
   void name(Step step, List<Change> changes) {
     if (nameless.isEmpty()) {

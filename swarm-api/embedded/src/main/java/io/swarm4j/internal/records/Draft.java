@@ -125,7 +125,8 @@ final class Draft {
   }
 
   /**
-   * Records a write, and rejects it if the transaction would exceed its limits.
+   * Adds a write to this transaction, or throws an exception if the transaction would exceed its
+   * limit on the number or total size of writes.
    *
    * @param size the size of the written value in bytes
    */

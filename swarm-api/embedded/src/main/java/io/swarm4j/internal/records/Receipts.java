@@ -107,9 +107,9 @@ public final class Receipts implements Reconciler {
     }
     if (count > most) {
       Queue longest = longest();
-      // Deletes the oldest receipts (records of committed transactions) while there are too many.
-      // The excess is at most the number that this transaction added, so the deletions fit into the
-      // same transaction.
+      // Deletes the oldest receipts until the limit is met. The limit is exceeded by at most the
+      // number of receipts that this transaction has added, so the deletions fit into the same
+      // transaction.
       while (count > most && queues.containsKey(longest)) {
         deleteOldest(longest, tx);
       }

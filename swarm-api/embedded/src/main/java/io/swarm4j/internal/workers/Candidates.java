@@ -70,7 +70,8 @@ final class Candidates {
         seen.remove(old);
       }
     }
-    // Keep an operator's changes to the spec until the declaration itself changes.
+    // Keeps the stored spec as long as the application's code declares the same spec as before, so
+    // that an operator's changes to the service are not overwritten.
     ServiceSpec spec =
         present != null && chosen.fingerprint().equals(labels.get(WorkerLabels.DECLARATION))
             ? present

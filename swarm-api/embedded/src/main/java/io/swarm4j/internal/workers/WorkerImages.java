@@ -157,8 +157,9 @@ public final class WorkerImages {
     private void letFinish(Thread code) {
       ending.countDown();
       try {
-        // Does not wait on the job's own thread, on which a hook runs immediately if it is
-        // registered after the stop.
+        // Skips the wait if this hook runs on the job's own thread, which would wait for itself.
+        // That happens if the hook is registered after the task was told to stop, because the hook
+        // then runs immediately.
         if (Thread.currentThread() != code) {
           returned.await();
         }

@@ -218,8 +218,9 @@ final class DockerErrorMessages {
   }
 
   /**
-   * Returns the part of {@link Fault#accepted} after its first colon, which is where many
-   * validators put Docker's message. Returns the whole fault if there is no colon.
+   * Extracts Docker's error message from a validation fault. Many validators put that message after
+   * the first colon in the text of {@link Fault#accepted}. Returns the text of the whole fault if
+   * there is no colon.
    */
   private static String afterColon(Fault fault) {
     int colon = fault.accepted().indexOf(": ");

@@ -20,8 +20,9 @@ final class LeftOut {
   private static final String TEMPLATE = "TaskTemplate";
 
   /**
-   * The optional fields that are tracked, keyed by path. Unless the client omitted them, responses
-   * contain these fields even if they are an empty object or 0.
+   * The optional fields of a service spec for which this class records whether the client omitted
+   * them, keyed by path. If the client did not omit such a field, responses contain it even when
+   * its value is an empty object or 0.
    */
   private static final Map<String, Place> KNOWN =
       Stream.of(

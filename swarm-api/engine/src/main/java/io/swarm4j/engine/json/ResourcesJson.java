@@ -36,7 +36,8 @@ final class ResourcesJson {
         noneAsNull(limits),
         noneAsNull(reservations),
         pids[0],
-        // Treat 0 without a memory limit as unset, because empty values must never be rejected.
+        // Treats a SwapBytes of 0 as unset if there is no memory limit, because a request must
+        // never be rejected for an empty value.
         swap == null || (swap == 0 && !limited) ? null : swap,
         swappiness == null || swappiness == -1 ? null : swappiness);
   }

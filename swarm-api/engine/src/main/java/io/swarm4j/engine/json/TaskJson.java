@@ -120,8 +120,8 @@ public final class TaskJson {
   private <K> RawValue remember(Map<K, RawValue> texts, K key, ObjectNode tree) {
     RawValue text = Json.finished(tree);
     int length = ((SerializableString) text.rawValue()).charLength();
-    // Clear the cache when it is full. Little is lost, because the tasks of a service are usually
-    // adjacent.
+    // Clears the cache of serialized specs and networks when it is full. This causes few extra
+    // misses, because tasks that share a spec are usually serialized one after another.
     if (length > room) {
       specs.clear();
       networks.clear();

@@ -297,8 +297,8 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /**
-   * Returns whether this manager's Raft log currently knows of a leader, which shows that the
-   * leader can reach this manager.
+   * Returns whether this manager currently knows of a Raft leader. If it does, the leader can reach
+   * this manager.
    */
   boolean isSpokenTo() {
     return group.leader() != null;

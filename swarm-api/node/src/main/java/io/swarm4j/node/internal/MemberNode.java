@@ -390,9 +390,14 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Makes this node part of a cluster that is formed from a member list. The node serves {@code
-   * others} on its manager port, records requests in the audit trail of the existing {@code Swarm}
-   * API, and delays its agent until {@link #formed}. Call this method before any other.
+   * Prepares this node for a cluster that is formed from a configured list of members. The node
+   * then delays the start of its agent until {@link #formed} is called. Call this method before any
+   * other.
+   *
+   * @param others the service that answers the other members, which this node serves on its manager
+   *     port
+   * @param ofFacade the audit trail of the already created {@code Swarm} object, in which this node
+   *     records requests
    */
   public synchronized void shareWith(MeetService others, AuditTrail ofFacade) {
     members = others;

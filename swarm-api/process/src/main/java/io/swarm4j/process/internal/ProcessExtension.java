@@ -45,9 +45,10 @@ public interface ProcessExtension extends AutoCloseable {
   }
 
   /**
-   * Returns whether the image's program is not installed on this machine. In that case the runtime
-   * skips its advance check of health probe commands. Those commands would be missing too, and the
-   * failing task reports the real cause.
+   * Returns whether the image's program is not installed on this machine. The runtime normally
+   * checks the commands of a task's health probes before it starts the task. It skips that check if
+   * the program is missing, because those commands would be missing too. The task then fails with
+   * the real cause.
    */
   default boolean isMissing(String image) {
     return false;

@@ -103,7 +103,7 @@ final class TaskRoot {
     }
     for (Path link : entries(place)) {
       if (Files.isSymbolicLink(link) && !Files.exists(link)) {
-        // Deletes a dangling link, whose source was removed after the previous task.
+        // Deletes a link whose target has been removed since an earlier task used this folder.
         Files.delete(link);
       }
     }

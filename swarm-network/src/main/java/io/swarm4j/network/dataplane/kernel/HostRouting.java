@@ -41,8 +41,9 @@ final class HostRouting {
           + " ip $0 route show table $1 2> /dev/null | sed 's/^/own /'";
 
   /**
-   * The {@code ip} batch that lists the same rules and routes as {@link #LISTING}, with one process
-   * instead of six. Its output is only compared with earlier output, never parsed.
+   * The input for {@code ip -batch} that lists the same rules and routes as {@link #LISTING}, but
+   * needs one process instead of six. The output is never parsed, only compared with earlier
+   * output.
    */
   private static final String GLANCE =
       "rule show table "

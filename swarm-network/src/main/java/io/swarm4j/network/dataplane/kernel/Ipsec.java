@@ -50,8 +50,9 @@ final class Ipsec {
   }
 
   /**
-   * Adds the states, policies and packet marks of the new configuration. The old states and marks
-   * stay until {@link #end}, so that no packet leaves unencrypted and packets encrypted with old
+   * Begins a change of the encryption settings by adding the new IPsec security associations,
+   * policies and packet marks. The old security associations and marks stay until {@link #end} is
+   * called. This ensures that no packet leaves unencrypted, and that packets encrypted with old
    * keys can still be received.
    */
   void begin(Encryption before, Encryption after, EncryptionTable table, EncryptionTable next) {
@@ -199,8 +200,9 @@ final class Ipsec {
   }
 
   /**
-   * Adds a difference for each desired state or policy whose SPI does not appear in the kernel's
-   * listing.
+   * Adds an entry to {@code found} for each desired IPsec security association or policy that is
+   * missing from the kernel. An item counts as missing if its Security Parameter Index (SPI) does
+   * not appear in {@code listing}.
    */
   private static void compare(
       String what, Iterable<String> intended, String listing, List<Difference> found) {

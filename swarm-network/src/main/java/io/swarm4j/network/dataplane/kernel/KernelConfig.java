@@ -15,20 +15,24 @@ import org.jspecify.annotations.Nullable;
  * The complete desired network configuration of one node's kernel.
  *
  * <p>{@code KernelPlanner} computes a configuration from the swarm's state, and {@link KernelPlane}
- * applies it. A configuration is immutable, so any thread may use it. It describes the whole state
- * instead of a change, which lets the plane recover from a failure by applying it again. In return,
- * the plane must compare consecutive configurations to find what changed.
+ * applies it. A configuration is immutable, so any thread may use it. It describes the whole
+ * desired state instead of a change, so {@code KernelPlane} can recover from a failure by applying
+ * it again. The cost is that {@code KernelPlane} must compare consecutive configurations to find
+ * what has changed.
  *
- * @param revision the revision of the state; a plane never goes back to a lower revision
+ * @param revision the revision of the swarm's state. A configuration never replaces one with a
+ *     higher revision
  * @param overlays the overlay networks on which this node has an address
  * @param published the published ports that are open on this node
- * @param tasksHere the IPv4 overlay addresses that are located on this node
+ * @param tasksHere the IPv4 addresses on overlay networks that are in use on this node
  * @param tasks the tasks on this node that reach services through virtual addresses
- * @param keys the keys from which the encryption of overlay networks is derived, with the newest
- *     last
- * @param port the UDP port of VXLAN; 0 for the port that the plane was built with
- * @param called the container ports on overlay networks to which programs of the host connect
- * @param isolation the settings that isolate the tasks of named scopes
+ * @param keys the keys from which the encryption keys of overlay networks are derived, with the
+ *     newest last
+ * @param port the UDP port of VXLAN, or 0 to use the port with which the {@code KernelPlane} was
+ *     built
+ * @param called the container addresses and ports on overlay networks to which programs on the host
+ *     connect, such as Docker's port proxy
+ * @param isolation the settings that isolate the tasks of tenants
  */
 public record KernelConfig(
     long revision,

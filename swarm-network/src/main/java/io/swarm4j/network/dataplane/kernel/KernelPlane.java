@@ -519,11 +519,11 @@ public final class KernelPlane implements AutoCloseable {
     }
 
     /**
-     * Makes the plane bind a socket to each published port, so that other programs cannot bind that
-     * port. By default no ports are reserved.
+     * Reserves each published port by binding a socket to it, so that other programs cannot bind
+     * that port. By default no ports are reserved.
      *
-     * @param enter moves the calling thread into the host's network namespace; it is run once on
-     *     the plane's loop
+     * @param enter an action that moves the calling thread into the host's network namespace. It is
+     *     run once, on the event loop of the {@link KernelPlane}
      */
     public Builder reservePorts(Runnable enter) {
       this.enter = enter;

@@ -303,8 +303,11 @@ final class KernelState {
   }
 
   /**
-   * Closes the nft sessions that have been idle for several calls, and returns whether a session
-   * may still be open. The plane calls this method periodically after a change.
+   * Closes the nft processes that have been unused during the last few calls of this method. {@link
+   * KernelPlane} calls this method periodically after a configuration change.
+   *
+   * @return whether an nft process may still be running, in which case the method must be called
+   *     again
    */
   boolean closeIdleSessions() {
     tasks.closeIdleSessions();

@@ -48,7 +48,10 @@ final class Overlays {
     }
   }
 
-  /** The properties of a network whose change invalidates the cached overlay. */
+  /**
+   * The properties of a network from which its cached {@link Overlay} is computed. A change of
+   * these properties invalidates the cache entry.
+   */
   private record Range(int vni, List<IpPool> pools) {
     static @Nullable Range of(@Nullable StoreObject object) {
       return object instanceof Network network ? new Range(network.vni(), network.pools()) : null;

@@ -64,7 +64,8 @@ final class ServiceShares {
   }
 
   /**
-   * Recomputes the services that the changes affect, and returns whether any result has changed.
+   * Recomputes the published ports and virtual addresses of the services that the changes affect.
+   * Returns whether they have changed for any service.
    */
   boolean apply(List<Change> changes, State state) {
     this.state = state;

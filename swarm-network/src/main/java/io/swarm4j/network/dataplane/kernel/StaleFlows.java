@@ -27,8 +27,8 @@ final class StaleFlows {
   private static final String GONE = "gone";
 
   /**
-   * The name of the set of published ports that recently got their first endpoint. Older flows to
-   * these ports were never translated, so they reach no task.
+   * The name of the nftables set of published ports that recently got their first task. UDP flows
+   * that began before then had no destination NAT applied, so they reach no task.
    */
   private static final String OPENED = "opened";
 
@@ -45,8 +45,8 @@ final class StaleFlows {
   static final Set<String> SETS = Set.of(GONE, OPENED, MOVED);
 
   /**
-   * The lifetime of set elements, which is longer than the time for which the kernel tracks an idle
-   * UDP flow.
+   * The lifetime of the elements in this class's nftables sets. It is longer than the time for
+   * which the kernel's connection tracking remembers an idle UDP flow.
    */
   private static final String TIMEOUT = "timeout 5m;";
 

@@ -47,8 +47,8 @@ public final class CommitNotifier implements AutoCloseable {
   private volatile @Nullable Loop loop;
 
   /**
-   * An RPC type that extends Ratis's gRPC transport to register each log appender with the
-   * notifier. Ratis loads it by its class name.
+   * Ratis's gRPC transport, extended to register each new log appender with the {@link
+   * CommitNotifier}. Ratis loads this class by its name.
    */
   public static final class Grpc implements RpcType {
 

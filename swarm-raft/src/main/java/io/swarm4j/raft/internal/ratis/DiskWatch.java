@@ -43,10 +43,10 @@ public final class DiskWatch implements AutoCloseable {
     boolean hasMoreThan(Written written);
 
     /**
-     * Returns the follower that should take over from this leader because its disk has stalled,
-     * which is the follower that has written the most entries. The result is empty if this member
-     * is not the leader, or if the followers that have written more than {@code written} do not
-     * form a majority on their own.
+     * Returns the follower to which this leader should transfer leadership because the leader's
+     * disk has stalled. This is the follower that has written the most log entries. The result is
+     * empty if this member is not the leader, or if the followers that are ahead of {@code written}
+     * do not form a majority without the leader.
      */
     Optional<String> successor(Written written);
   }

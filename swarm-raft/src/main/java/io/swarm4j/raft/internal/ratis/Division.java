@@ -26,12 +26,13 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides access to a Raft member's role, log position and peers. Ratis calls a server's
- * membership in one group a division. This record has no state of its own, and reads from Ratis on
- * the caller's thread.
+ * Provides access to a Raft member's role, log position and peers. Ratis uses the term division for
+ * a server's membership in one Raft group. This record has no state of its own, and reads from
+ * Ratis on the caller's thread.
  *
- * @param requests the same object as {@code ratis}, as its request interface. It processes requests
- *     on the caller's thread, whereas the server would first pass them to another thread
+ * @param requests the object {@code ratis}, cast to the interface through which it accepts client
+ *     requests. Calling this interface processes a request on the caller's thread, whereas calling
+ *     the Ratis server would first pass the request to another thread
  */
 public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
 

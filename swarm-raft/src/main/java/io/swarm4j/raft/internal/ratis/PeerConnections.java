@@ -37,8 +37,8 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
   }
 
   /**
-   * Sends a ReadIndex request to the member. Only a leader processes such a request, so it is cheap
-   * for a follower.
+   * Keeps the connection to a member open by sending a ReadIndex request. The request is cheap for
+   * a follower, because only a leader processes it.
    */
   @Override
   public CompletionStage<?> touch(String member) {

@@ -106,8 +106,9 @@ final class Bandwidth {
   }
 
   /**
-   * Returns whether this scope must wait for its unsent bytes to drain. A scope without unsent
-   * bytes never waits, however far behind other scopes are.
+   * Returns whether this scope has buffered so many unsent bytes that it must wait before it sends
+   * more. A scope without unsent bytes never waits, regardless of how much the other scopes have
+   * buffered.
    */
   private boolean isFull() {
     return unsent.get() > (unsentOfAll.get() > MAX_UNSENT ? 0 : MAX_UNSENT / 2);

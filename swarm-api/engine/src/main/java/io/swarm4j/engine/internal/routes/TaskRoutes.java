@@ -61,8 +61,8 @@ public final class TaskRoutes {
     if (!access.isTenant() && !haveLargeSpecs(found, view)) {
       return SwapFields.answer(call, texts.list(found, view));
     }
-    // Bypass the cache, because one cache for each scope, or a cache of very large specs, would
-    // take too much memory.
+    // Serializes the tasks without the cache of task JSON. Caching would take too much memory,
+    // because each tenant would need its own cache, or because the specs are very large.
     TaskJson json = new TaskJson(view);
     return Answers.texts(found, task -> SwapFields.forClient(call, Json.bytes(json.write(task))));
   }

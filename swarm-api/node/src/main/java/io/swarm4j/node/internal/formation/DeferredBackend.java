@@ -101,7 +101,10 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
     released.forEach(wait -> wait.complete(host));
   }
 
-  /** Fails all current and future calls that wait for a manager. */
+  /**
+   * Stops waiting for a manager to become available. API calls that are waiting for a manager fail
+   * with {@link UnavailableException}, and so do later calls that would have to wait.
+   */
   public void end() {
     List<CompletableFuture<Host>> released;
     synchronized (this) {

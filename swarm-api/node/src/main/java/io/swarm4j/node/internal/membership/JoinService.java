@@ -87,11 +87,11 @@ public final class JoinService {
   }
 
   /**
-   * Admits a manager from the cluster's member list, and issues its certificate. The caller must
-   * have verified that the manager knows the cluster secret.
+   * Admits a manager that is on the cluster's configured list of members, and issues its
+   * certificate. The caller must have verified that the manager knows the cluster secret.
    *
-   * @return a stage with the admission, or with null if the manager must retry because its
-   *     predecessor is still being demoted
+   * @return a stage that completes with the admission. It completes with null if the manager must
+   *     try again later, because the node that it replaces is still being demoted
    */
   public CompletionStage<@Nullable Admission> admit(MemberList members, Claim claim) {
     String hostname = HostNames.require(claim.hostname());

@@ -67,8 +67,8 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
   }
 
   /**
-   * Returns whether workers keep the encoding of this object, so that it can serve as the
-   * compression dictionary for the object's next version.
+   * Returns whether worker nodes keep the serialized bytes of this object. Those bytes serve as the
+   * compression dictionary when the object's next version is sent.
    */
   static boolean canBeBase(StoreObject object) {
     return object instanceof Task || object instanceof Service;

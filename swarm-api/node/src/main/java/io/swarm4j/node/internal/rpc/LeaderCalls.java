@@ -150,7 +150,10 @@ public final class LeaderCalls implements AutoCloseable {
     private int tries;
     private @Nullable Refusal last;
 
-    /** Whether any manager in the current round failed in a way that a later retry may fix. */
+    /**
+     * Whether a retry of the call may succeed. This is true if at least one manager has failed with
+     * a possibly temporary error during the current pass over all managers.
+     */
     private boolean hope;
 
     Attempt(MethodDescriptor<Q, A> method, Q request, MonotonicTime deadline) {

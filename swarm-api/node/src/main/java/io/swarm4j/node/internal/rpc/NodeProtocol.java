@@ -419,9 +419,10 @@ public final class NodeProtocol {
   public record ToMember(Payload nonce, Greeting greeting, List<Payload> proofs) {}
 
   /**
-   * A message from the called member in a {@link #MEET} call. The first message contains only the
-   * nonce. The second message contains the reply and a proof, and is sent only after the caller has
-   * proved the cluster secret.
+   * A message that the called manager sends in a {@link #MEET} call. The first message contains
+   * only a nonce. The second message contains the reply, and a proof that the called manager knows
+   * the cluster secret. The second message is sent only after the caller has proved that it knows
+   * the secret too.
    */
   public record FromMember(Payload nonce, @Nullable Reply reply, @Nullable Payload proof) {}
 

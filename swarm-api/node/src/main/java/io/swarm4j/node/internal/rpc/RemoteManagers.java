@@ -225,8 +225,8 @@ public final class RemoteManagers implements Managers {
     }
 
     /**
-     * Sends as many queued messages as the stream accepts, and half-closes the call. Returns
-     * whether any message was ever sent on this connection.
+     * Ends the sending side of this gRPC stream, after sending as many queued messages as flow
+     * control allows. Returns whether any message was ever sent on the stream.
      */
     private boolean sayLastWords() {
       synchronized (waiting) {

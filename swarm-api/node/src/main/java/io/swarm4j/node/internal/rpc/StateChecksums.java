@@ -12,13 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checksums of a worker's network state, which let any leader resume the worker's session. The
- * objects are divided into buckets by id, and only the buckets whose checksums differ are sent
- * again.
+ * Checksums of the objects that a worker node has received to configure its networking. When the
+ * worker reconnects, they let any leader send only part of those objects instead of all. The
+ * objects are divided into buckets by id, and the leader resends only the buckets whose checksums
+ * differ from its own.
  *
  * <p>The checksum of a bucket is the XOR of the hashes of its objects, so adding and removing an
- * object are the same operation. Only leaders compute hashes, and a worker applies the hashes that
- * it is sent. This class is not thread-safe.
+ * object are the same operation. Only leaders compute hashes. A worker updates its checksums with
+ * the hashes that it receives. This class is not thread-safe.
  */
 public final class StateChecksums {
   /** The number of buckets. This value is part of the wire protocol and must not change. */
@@ -57,8 +58,9 @@ public final class StateChecksums {
   }
 
   /**
-   * Returns one hash for each nonzero bucket. Toggling these hashes in empty checksums reproduces
-   * these checksums.
+   * Returns the nonzero checksums as a list, with the bucket's number in the lowest byte of each
+   * value. Passing each value to {@link #toggle} on an empty instance creates a copy of this
+   * instance.
    */
   public List<Long> hashes() {
     List<Long> hashes = new ArrayList<>();
