@@ -7,9 +7,10 @@ import java.util.concurrent.CompletionStage;
  * Finds and repairs errors in the network configuration of a swarm. Obtain an instance from {@link
  * Swarm#doctor()}.
  *
- * <p>The doctor compares the listeners, endpoints, maps, devices and name servers of every data
- * plane (the component that carries the traffic of tasks) with the state of the swarm. It also
- * tests the connections to other machines, and reports each difference. Implementations are
+ * <p>A data plane is the component that carries the traffic of tasks. The doctor compares the
+ * actual configuration of every data plane with the configuration that the swarm's state requires,
+ * and reports each difference. The comparison covers listeners, endpoints, maps, devices and name
+ * servers. The doctor also tests the connections to other machines. Implementations are
  * thread-safe.
  *
  * <p>See {@code docs/troubleshooting.md} in the manual.

@@ -201,9 +201,9 @@ final class ScalingController implements Controller {
     private final ServiceId service;
 
     /**
-     * The recent peaks of the wanted replica count, ordered by increasing time and decreasing
-     * count. The first element is therefore the maximum within the calm period (the delay before
-     * scaling down).
+     * The recent peaks of the desired replica count, oldest first. Each count is lower than the one
+     * before it. The first element is therefore the highest count within the policy's delay before
+     * scaling down.
      */
     private final ArrayDeque<Wanted> peaks = new ArrayDeque<>();
 
@@ -273,9 +273,10 @@ final class ScalingController implements Controller {
     }
 
     /**
-     * Records the replica count that is wanted now, and returns the highest count that was wanted
-     * during the calm period (the policy's delay before scaling down). Returns {@link
-     * Integer#MAX_VALUE} until a whole calm period has been observed, which prevents scaling down.
+     * Records the replica count that is desired now, and returns the highest count that was desired
+     * during the last {@code policy.calm()}. That period is the delay before scaling down. Until
+     * the service has been observed for a whole period, this method returns {@link
+     * Integer#MAX_VALUE}, which prevents scaling down.
      */
     synchronized int mostWanted(Instant now, int replicas, Policy policy) {
       peaks.removeIf(

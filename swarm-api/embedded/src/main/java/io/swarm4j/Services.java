@@ -326,8 +326,8 @@ public interface Services {
   }
 
   /**
-   * Aborts a service update that is on hold (a held release) asynchronously. See {@link #abort} for
-   * the details and the possible failures.
+   * Asynchronously aborts a service update that is waiting for jobs, canaries or approval. See
+   * {@link #abort} for the details and the possible failures.
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the updated service

@@ -362,8 +362,8 @@ public final class Agent implements AutoCloseable {
     Set<TaskId> wanted = new HashSet<>();
     assignments.forEach(assignment -> wanted.add(assignment.task().id()));
     Set<TaskId> unwanted = new LinkedHashSet<>(runs.keySet());
-    // Also removes tasks that ended before this node process started. They have no TaskRun, and
-    // appear only in the map of networks.
+    // Also considers the tasks that ended before this node process started. Such tasks are not in
+    // the runs map, but still have an entry in the networks map.
     unwanted.addAll(networks.keySet());
     unwanted.removeAll(wanted);
     unwanted.forEach(this::remove);

@@ -76,8 +76,8 @@ final class HealthChecks implements AutoCloseable {
    * begins with {@link #start}.
    *
    * @param service the spec that the task runs
-   * @param known the task's last known health if it had passed its checks before the agent
-   *     restarted, and null otherwise
+   * @param known the task's health from before a restart of the agent. It is null if there was no
+   *     restart, or if the task had not passed its checks by then
    */
   static @Nullable HealthChecks of(
       Loop loop,

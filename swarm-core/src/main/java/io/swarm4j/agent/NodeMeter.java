@@ -21,13 +21,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the resource usage of a node's tasks. It samples tasks when the leader requests it and
- * when they end, and counts the connections that the node forwards to them.
+ * Measures the resource usage of a node's tasks. A task is sampled when the leader requests it, and
+ * when the task ends. Sampling on demand costs nothing while nobody reads the usage, but each
+ * request has to wait for the runtime.
  *
- * <p>The meter owns the connection counts that have not been reported yet. On a manager's node, it
- * also keeps the leader's latest unstored totals, and passes them to the next leader. Sampling on
- * demand costs nothing while nobody reads the usage, but each request has to wait for the runtime.
- * This class is confined to the agent's loop.
+ * <p>The meter also counts the connections that the node forwards to tasks, and keeps these counts
+ * until they have been reported.
+ *
+ * <p>On a manager, the meter keeps a copy of the usage totals that the leader has not committed
+ * yet. After a change of leader, it passes these totals to the new leader. This class is confined
+ * to the agent's loop.
  */
 final class NodeMeter {
   /**
@@ -166,8 +169,8 @@ final class NodeMeter {
   }
 
   /**
-   * Returns and resets the load balancer's connection counts for tasks to which it no longer
-   * routes.
+   * Returns and resets the connection counts of the tasks that have been removed from the load
+   * balancer's backends.
    */
   List<Sample> ofWithdrawn() {
     return balancer.take(false);

@@ -118,9 +118,11 @@ final class Readiness implements HealthChecks.Listener {
   }
 
   /**
-   * Moves a task that has passed its health checks to {@code RUNNING}, and notes in its status if a
-   * declared port is still closed. A task in a start-first replacement stays {@code STARTING} until
-   * it listens, because its predecessor is still serving the traffic.
+   * Moves a task that has passed its health checks to {@code RUNNING}. If the task does not listen
+   * on a declared port yet, its status says so.
+   *
+   * <p>A task that replaces another task in start-first order is an exception. It stays {@code
+   * STARTING} until it listens, because the old task is still serving the traffic.
    */
   private void update() {
     if (!passedChecks || run.isStopping() || run.isAbandoned()) {

@@ -228,8 +228,8 @@ final class TaskRun {
   }
 
   /**
-   * Returns the status that the leader has stored for a running task, without the reason that marks
-   * the task's node as unreachable.
+   * Returns the status that the leader has stored for a running task, with any {@code NodeLost}
+   * reason removed. That reason is kept if the task has been ordered to stop.
    */
   private static TaskStatus inReach(Task running) {
     TaskStatus known = running.status();

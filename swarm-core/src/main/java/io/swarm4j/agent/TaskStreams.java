@@ -57,8 +57,8 @@ final class TaskStreams {
         open(id, begin);
       }
     } else if (stream == null) {
-      // Ignores the message, because the stream has ended. The manager has either cancelled the
-      // stream or will receive its end.
+      // Ignores a message for a stream that has already ended. No reply is needed, because the
+      // manager has either cancelled the stream itself or will receive the stream's End message.
       return;
     } else if (part instanceof ToTask.Cancel) {
       open.remove(id);

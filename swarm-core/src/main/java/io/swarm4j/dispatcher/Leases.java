@@ -73,8 +73,8 @@ final class Leases {
     private boolean given;
 
     /**
-     * The session of the agent process that runs the fenced task, or null if no session with this
-     * leader has claimed the task yet.
+     * The session of the agent process that runs the task under this lease. It is null until an
+     * agent that is connected to this leader has claimed the task.
      */
     private @Nullable Session holder;
 

@@ -30,8 +30,8 @@ public final class Orphans {
   }
 
   /**
-   * Marks the non-terminal tasks of a node as orphaned. Skips fenced tasks, which may run only
-   * while they hold a {@linkplain Leases lease} and terminate when it expires.
+   * Marks the unfinished tasks of a node as orphaned, except for tasks that need a {@linkplain
+   * Leases lease} to run. Those tasks terminate when their lease expires.
    */
   static void orphanUnheld(Transaction tx, NodeId node, String why) {
     tx.tasksOn(node).stream()

@@ -83,9 +83,9 @@ final class StatusMerge {
   }
 
   /**
-   * Returns the reported status, but keeps the stored reason if the leader is holding back the
-   * task's start, for example for a restart delay. That reason still applies, however far the node
-   * has prepared the task.
+   * Returns the status that a node has reported, but keeps the stored reason if the leader is
+   * delaying the task's start. A restart delay is an example of such a reason. The node may prepare
+   * the task in the meantime, but its progress does not end the delay.
    */
   private static TaskStatus keepingHold(Task task, TaskStatus reported) {
     Reason held = task.status().reason();

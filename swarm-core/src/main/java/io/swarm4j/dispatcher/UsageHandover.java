@@ -90,8 +90,9 @@ final class UsageHandover {
   }
 
   /**
-   * Checks whether the agents of a majority of the managers have registered with the new leader, or
-   * no further manager is expected to register.
+   * Checks whether the new leader can stop waiting for the managers to register and hand over their
+   * resource usage totals. This is the case if a majority of the managers has registered, or if no
+   * manager is still in the state {@code UNKNOWN}.
    */
   private static boolean haveRegistered(State state) {
     List<NodeState> states = managers(state).stream().map(node -> node.status().state()).toList();

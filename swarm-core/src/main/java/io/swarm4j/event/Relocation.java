@@ -104,7 +104,8 @@ public record Relocation(String task, String from, String to, String why) {
       if (next.generation() > task.generation()) {
         Takeover takeover = next.takeover();
         if (takeover == null || !takeover.isMove() || !takeover.from().equals(task.nodeId())) {
-          // Stops searching, because this task and all later ones replace a different predecessor.
+          // Stops searching, because this task was not created to move away from the given task's
+          // node. This task and all later ones therefore replace some other task.
           break;
         }
         last = next;

@@ -32,8 +32,8 @@ public record Hold(
     boolean promoted) {
 
   /**
-   * The stage of a spec change that must wait before it replaces tasks (a held release). The stage
-   * identifies what the change is waiting for.
+   * The stages of a service update that must wait before it replaces any tasks. Such an update is
+   * called a held release. Each stage names what the update is waiting for.
    */
   public enum Stage {
     /** The release is waiting for the jobs in {@link UpdatePolicy#before()} to complete. */

@@ -117,7 +117,8 @@ public record Service(
   }
 
   /**
-   * Creates a service that has no held release and no canary slots.
+   * Creates a service that has no canary tasks, and whose current spec is not waiting for jobs,
+   * canaries or approval.
    *
    * @param id the id of the service
    * @param meta the version, timestamps and scope of this object
@@ -132,8 +133,9 @@ public record Service(
    * @param job the progress of the job, or null if the service is not a job
    * @param removed the time at which the service was removed, or null if it was not
    * @param rollouts the most recent updates and rollbacks, newest first
-   * @param envKnownFrom the first spec version that records hidden environment variables and the
-   *     order of variables, or 0 if there is none
+   * @param envKnownFrom the first spec version that stores the order of the environment variables
+   *     and the names of the variables to unset, or 0 if there is none. Swarm4J 0.1.0 did not store
+   *     this information
    * @param repeated whether a client of the Docker Engine API has submitted the current spec again
    */
   public Service(

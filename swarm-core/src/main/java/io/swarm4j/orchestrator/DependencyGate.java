@@ -53,8 +53,9 @@ public final class DependencyGate implements Reconciler {
   }
 
   /**
-   * The tasks of one spec version that are waiting for their dependencies, and the keys under which
-   * that version is indexed in {@link #dependents}.
+   * The tasks of one spec version that are waiting for the services that they depend on.
+   *
+   * @param names identifies those services. Each name is a key of {@link #dependents}
    */
   private record Waiting(Set<TaskId> tasks, List<String> names) {}
 

@@ -15,10 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the tasks of {@link GuestServices}, which represent containers that users have created
- * directly on a node's engine. Such a container cannot move, so its task is assigned to its node
- * even if the scheduler rejects that node, for example because the node is drained. The service is
- * removed when its node is removed.
+ * Manages the placeholder tasks of {@link GuestServices}. Each such service represents a container
+ * that a user has created directly on a node's container engine.
+ *
+ * <p>The container cannot move to another node. This reconciler therefore assigns the task to the
+ * container's node even if the scheduler rejects that node, for example because it is drained. It
+ * also removes the service when the node is removed.
  */
 @Internal
 public final class GuestTasks implements Reconciler {

@@ -205,8 +205,9 @@ final class JobServices {
   }
 
   /**
-   * Checks whether the slot of a global job may get a new task, because its last task did not fail
-   * on its own and the node is eligible again.
+   * Checks whether a global job may start a new task on the node of its task {@code last}. This
+   * requires that {@code last} was stopped or lost with the node instead of failing on its own, and
+   * that the node is eligible for the job again.
    */
   private static boolean mayTryAgain(Transaction tx, Service service, Task last) {
     Node node = last.nodeId() == null ? null : tx.node(last.nodeId());

@@ -235,7 +235,10 @@ final class Moves {
     return !Takeovers.hasSuccessor(state, task) && !retries.contains(task.id());
   }
 
-  /** Checks whether a task has a successor or is queued for a move. */
+  /**
+   * Checks whether a task is waiting to be moved to another node, or already has a replacement
+   * task.
+   */
   boolean isMoving(State state, Task task) {
     return leaving.getOrDefault(task.serviceId(), Map.of()).containsKey(task.id())
         || Takeovers.hasSuccessor(state, task);

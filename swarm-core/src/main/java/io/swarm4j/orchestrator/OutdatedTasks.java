@@ -99,9 +99,10 @@ public final class OutdatedTasks {
   }
 
   /**
-   * Checks whether a task may have an older version of a secret or config than {@code latest}. A
-   * started task reports its versions. A task that has a node but has not started is assumed to
-   * have an older version if it was created before {@code latest}.
+   * Checks whether a task may be using an older version of a secret or config than {@code latest}.
+   * For a started task, this compares the versions that the task has reported. A task that is
+   * assigned to a node but has not started has reported none. It is assumed to use an older version
+   * if it was created before {@code latest} was stored.
    */
   private static boolean lacks(Task task, PayloadReference reference, VersionedPayload latest) {
     ContainerStatus container = task.status().container();

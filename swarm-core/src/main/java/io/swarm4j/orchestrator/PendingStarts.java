@@ -130,9 +130,10 @@ final class PendingStarts {
   }
 
   /**
-   * Returns the tasks that the replacement of {@code old} must wait for. These are the tasks that
-   * {@code old} was itself waiting for, and all tasks that are stopping in the slot, including
-   * {@code old}.
+   * Returns the tasks that must terminate before the replacement of {@code old} may start. The
+   * result contains every task of the same replica that is still stopping, which can include {@code
+   * old}. If {@code old} was itself still waiting to start, the result also contains the tasks that
+   * it was waiting for.
    */
   Set<TaskId> awaited(Transaction tx, Task old, @Nullable Start earlier) {
     Set<TaskId> awaited = new LinkedHashSet<>();

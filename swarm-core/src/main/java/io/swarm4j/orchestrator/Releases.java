@@ -115,8 +115,9 @@ final class Releases {
   }
 
   /**
-   * Removes the replacement tasks that an earlier roll-out has created but that have not taken over
-   * yet.
+   * Removes the new tasks of an earlier, superseded update that are not serving yet. This affects
+   * only new tasks whose old task is still in place. Tasks that were created for a move to another
+   * node are kept.
    */
   private static void dropSuccessors(Transaction tx, Service service) {
     for (Task task : tx.tasksOf(service.id())) {

@@ -103,9 +103,10 @@ final class Rollout {
     void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots);
 
     /**
-     * Reports whether the roll-out is only waiting for a task of the new spec to run. {@code still}
-     * is true when all slots have been processed but no such task has run yet, and false when that
-     * is no longer the case.
+     * Called when the roll-out starts or stops waiting for the first task of the new spec to run.
+     *
+     * @param still true if the roll-out has processed all replicas but no task of the new spec has
+     *     run yet, and false when this wait has ended
      */
     void unproven(Transaction tx, Rollout rollout, boolean still);
 
@@ -570,8 +571,9 @@ final class Rollout {
   }
 
   /**
-   * Handles a new task that was stopped or lost with its node, for example by a drain. This is not
-   * a failure, and the roll-out monitors the task's replacement instead.
+   * Handles a task of the new spec that was stopped or lost because of its node, for example by a
+   * drain. The roll-out does not count this as a failure, and monitors the task's replacement
+   * instead.
    */
   private void moved(Transaction tx, Replacement replacement, Task task) {
     byNewTask.remove(task.id());

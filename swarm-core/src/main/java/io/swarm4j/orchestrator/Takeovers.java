@@ -187,8 +187,9 @@ public final class Takeovers {
   }
 
   /**
-   * Checks whether a successor starts before its predecessor stops. This is the case with the order
-   * start-first, and when the successor was started because the predecessor's node was lost.
+   * Checks whether a replacement task starts before the task that it replaces has stopped. This
+   * happens with the update order start-first. It also happens if the replacement was started early
+   * because the old task's node was lost.
    */
   private static boolean runsBeside(Task next, Takeover takeover) {
     return takeover.startsFirst() || next.desiredState() != TaskState.READY;

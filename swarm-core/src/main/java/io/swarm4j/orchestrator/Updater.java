@@ -374,9 +374,10 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Stops the outdated tasks in all slots that have an up-to-date serving task. This is needed when
-   * a rollback restores a spec whose task is still running next to a newer task. Returns false if
-   * the transaction became full before all slots were processed.
+   * Stops each outdated task whose slot also has an up-to-date task that is serving. A slot is the
+   * position of one replica. It has two such tasks if a start-first update is rolled back while the
+   * original task is still running. Returns false if the transaction reached its size limit before
+   * all slots were processed.
    */
   private static boolean retireOld(Transaction tx, Service service) {
     if (ServiceWrites.mayStartFirst(service)) {

@@ -58,8 +58,9 @@ final class Aftercare {
   }
 
   /**
-   * Returns the reasons why the swarm has not settled, including services that still need a user's
-   * help. Returns an empty list if it has settled.
+   * Returns the reasons why the simulated swarm has not reached its desired state, or an empty list
+   * if it has. The reasons include services that are paused or cannot keep their tasks running, and
+   * therefore need a user's intervention.
    */
   static List<String> problems(SimulatedCluster cluster) {
     List<String> problems = new ArrayList<>(Settled.problems(cluster));

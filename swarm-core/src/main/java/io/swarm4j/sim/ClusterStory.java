@@ -32,10 +32,11 @@ final class ClusterStory extends Story {
   }
 
   /**
-   * Returns the {@code cluster} scenario.
+   * Returns the {@code cluster} scenario. In one of its faults, the members' DNS names are pointed
+   * at new instances with empty disks.
    *
-   * @param withClusterId whether the empty instances that the scenario may start later are
-   *     configured with the id of the existing cluster
+   * @param withClusterId whether those new instances are configured with the id of the existing
+   *     cluster
    */
   static Scenario scenario(boolean withClusterId) {
     return new Scenario(

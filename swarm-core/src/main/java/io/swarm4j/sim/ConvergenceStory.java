@@ -25,10 +25,11 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Generates the steps of the {@code convergence} scenario. Its services start slowly, crash
- * repeatedly or have fixed addresses, so they can easily be reported as converged too early. Worker
- * nodes are shut down, halted and restarted. The network and the managers never fail, so that every
- * status report arrives.
+ * Generates the steps of the {@code convergence} simulation scenario, which checks that a service
+ * is not reported as converged too early. To provoke that error, the scenario uses services that
+ * start slowly, crash repeatedly or have fixed addresses. It also shuts down, halts and restarts
+ * worker nodes. The network and the managers never fail, so every status report from a node
+ * arrives.
  */
 final class ConvergenceStory extends Story {
   static final String CLOSED = "the tasks of a node that was shut down are known to have ended";

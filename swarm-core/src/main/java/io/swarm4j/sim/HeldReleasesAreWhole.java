@@ -31,7 +31,10 @@ final class HeldReleasesAreWhole implements Invariant {
    */
   static final String RELEASES_ONLY = "run-by-releases-only";
 
-  /** The jobs that may currently run once more, because a service's update is waiting for them. */
+  /**
+   * The jobs that are allowed to start one more run, because an update of a service is waiting for
+   * them to complete. Starting a run removes the job from this set.
+   */
   private final Set<ServiceId> due = new HashSet<>();
 
   /**

@@ -64,7 +64,10 @@ final class JobsAreCounted implements Invariant {
     return service != null && service.spec().mode().isJob();
   }
 
-  /** Checks that a new task does not repeat a slot that its run has already completed. */
+  /**
+   * Checks that a new task of a job does not repeat finished work. The check fails if an earlier
+   * task has already completed in the same slot of the same run.
+   */
   private static void mustBeOpen(State before, Task fresh, Consumer<String> breach) {
     for (Task other : before.tasksIn(fresh.serviceId(), fresh.slot())) {
       if (other.iteration() == fresh.iteration() && other.state() == TaskState.COMPLETE) {

@@ -288,8 +288,8 @@ final class SimulatedConsensus {
     acks.sort((a, b) -> Long.compare(a[1], b[1]));
     proposal.durableAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[0]);
     if (acks.size() > needed && proposer.isStalledFor(diskTimeout())) {
-      // Does not wait for the leader's stalled disk, because the followers form a majority without
-      // it.
+      // Counts the entry as durable once enough followers have stored it to form a majority on
+      // their own. The leader's disk is stalled, so the entry does not wait for it.
       proposal.durableAt = acks.get(needed)[0];
     }
     proposal.committedAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[1]);

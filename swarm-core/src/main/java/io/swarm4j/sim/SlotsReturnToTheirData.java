@@ -147,7 +147,10 @@ final class SlotsReturnToTheirData implements Invariant {
         .toList();
   }
 
-  /** Does nothing, because a single state does not show where a slot left its data. */
+  /**
+   * Does nothing. This invariant depends on the nodes on which a replica's earlier tasks ran, and a
+   * single snapshot of the state does not show them.
+   */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

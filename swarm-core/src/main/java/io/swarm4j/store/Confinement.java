@@ -107,7 +107,10 @@ public final class Confinement {
     return view.rule().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;
   }
 
-  /** Returns the services of all scopes that may be using one of the given published ports. */
+  /**
+   * Returns the services of all tenants that may be using one of the given published ports. The
+   * result can include services that do not use these ports, so the caller must check each service.
+   */
   public static List<Service> publishers(State state, Collection<Integer> ports) {
     State whole = whole(state);
     if (!(whole instanceof StateReader reader)) {
@@ -185,8 +188,8 @@ public final class Confinement {
   }
 
   /**
-   * Returns the object as this scope sees it: unchanged, as a reduced copy, or null if it is
-   * hidden.
+   * Returns the object in the form in which this scope may see it. The result is the object itself,
+   * a copy with details removed, or null if the object is hidden from the scope.
    */
   @SuppressWarnings("unchecked") // A reduced copy has the type of the original.
   <T extends StoreObject> @Nullable T own(@Nullable T object) {

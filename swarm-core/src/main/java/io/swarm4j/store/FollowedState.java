@@ -175,8 +175,9 @@ public final class FollowedState implements AutoCloseable {
     }
 
     /**
-     * Checks whether a state of the store should replace the current view. A new manager first
-     * replays its log from the beginning, so its state can be older than the current view.
+     * Checks whether a view from the local store should replace the currently published view. The
+     * store can be behind, because a node that has just become a manager first replays the log from
+     * the beginning.
      */
     private boolean isNews(View state) {
       return state.revision() >= known && state != view;

@@ -70,7 +70,7 @@ public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
       open = loop;
     }
     if (open != null) {
-      open.close(); // Outside the lock, because this waits for work that takes the lock.
+      open.close(); // Must not hold the lock, because this waits for tasks that acquire it.
     }
   }
 }

@@ -17,13 +17,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable table of the scopes of one state, with an index of the objects in each scope. The
- * default scope is not indexed, and tasks are found through their services.
+ * An immutable table of the scopes at one revision, with an index of the objects in each scope. A
+ * scope is the part of the swarm that belongs to one tenant. The objects of the default scope are
+ * not indexed. Neither are tasks, which are found through their services.
  *
- * @param members maps a scope name and the simple name of an object type to the ids of the scope's
- *     objects of that type
- * @param publishers maps a port number to the services of all scopes that publish the port in their
- *     current or an earlier spec; published ports are the only namespace that all scopes share
+ * @param members the ids of each scope's objects, keyed first by scope name and then by the simple
+ *     class name of the object
+ * @param publishers the ids of the services that publish each port number, in their current or an
+ *     earlier spec. This index covers all scopes, because published ports are the only namespace
+ *     that scopes share
  */
 record ScopeTable(
     PersistentMap<ScopeId, Scope> byId,

@@ -43,8 +43,10 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class StoreTransaction extends StateReader implements Transaction {
   /**
-   * Size in bytes at which a transaction is full. It applies to the content of secrets, configs and
-   * records and, for a replicated log, to the encoded entry.
+   * The size in bytes at which {@link #isFull} returns true. Two sizes are compared with this
+   * limit. One is the total content of the secrets, configs and records that the transaction
+   * writes. The other is the size of the encoded log entry, which counts only if the log is
+   * replicated.
    */
   private static final int FULL_PAYLOAD = 3 << 19; // 1.5 MiB
 

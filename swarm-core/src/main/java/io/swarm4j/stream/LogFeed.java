@@ -79,11 +79,11 @@ final class LogFeed {
   }
 
   /**
-   * Passes a batch of received lines to the merge. After a reconnect, the lines that were already
-   * received are skipped.
+   * Adds a batch of one task's log lines to the merged log of all tasks. After a reconnect, the
+   * node sends some lines again, and these duplicates are skipped.
    *
-   * @return whether lines were lost before this batch, because the node no longer has the last line
-   *     that was received
+   * @return whether lines were lost before this batch. A loss is detected if the node did not
+   *     resend the last line that was received before the reconnect
    */
   boolean lines(List<LogLine> lines, Instant now) {
     messages++;

@@ -300,8 +300,9 @@ final class LogReading implements LogSubscription {
       boolean told = feed.cuts() > 1;
       retryLater(feed);
       if (told || cause == LogGap.Cause.NOTHING_THERE) {
-        // Reports no gap in the task's log. Either the gap was already reported, or the node has
-        // not received the task yet.
+        // Returns without notifying the reader that lines of the task's log are missing. Either the
+        // reader was notified after an earlier failure, or the task has not reached its node yet
+        // and so has no log.
         return;
       }
     }

@@ -111,8 +111,9 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
 
   private void write() {
     if (opened == null) {
-      // Does nothing until the stream is open, because flow-control credit cannot be returned
-      // before then. begin() triggers this method again.
+      // Leaves received output queued until the stream to the node is open. Writing the output
+      // returns flow-control credit to the node, which requires that stream. begin() runs this
+      // method again.
       return;
     }
     for (FromTask part = arrived.poll(); part != null; part = arrived.poll()) {

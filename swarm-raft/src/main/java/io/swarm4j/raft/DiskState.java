@@ -91,7 +91,10 @@ final class DiskState {
     return last;
   }
 
-  /** Returns the term of the entry at index 0, or 0 if that entry is no longer in the log. */
+  /**
+   * Returns the Raft term of the log entry at index 0, or 0 if the log no longer contains that
+   * entry.
+   */
   long firstTerm() {
     return firstTerm;
   }

@@ -47,8 +47,9 @@ final class KeyRotation {
   }
 
   /**
-   * Saves the key from a key rotation entry to disk, and then activates it. Returns false, without
-   * changing the keys, if the key does not directly follow the current newest key.
+   * Applies a key rotation entry from the Raft log. The new key is first saved to disk, and then
+   * used for encryption. Keys are numbered consecutively. If the new key does not have the next
+   * number, this method changes no keys and returns false.
    */
   boolean apply(ByteBuffer entry, long index) {
     lastOld = index;

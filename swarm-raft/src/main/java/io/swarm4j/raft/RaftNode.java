@@ -89,10 +89,10 @@ final class RaftNode implements AutoCloseable {
   private volatile boolean diskStalled;
 
   /**
-   * Creates a member without starting it.
+   * Creates a member of the Raft group, but does not start it.
    *
-   * @param reopen replaces this instance with a new one if Ratis closes the member while it is not
-   *     in the group; it runs on a separate thread
+   * @param reopen a callback that replaces this instance with a new one. It runs on a separate
+   *     thread if Ratis shuts this member down at a time when the member is not part of the group
    */
   RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals, Runnable reopen) {
     HostGuard.raise();

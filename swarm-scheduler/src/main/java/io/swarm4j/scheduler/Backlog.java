@@ -296,8 +296,9 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Sorts the preassigned tasks by descending priority if previously rejected tasks have been
-   * queued again, so that freed capacity goes to the most important task.
+   * Sorts the queue of tasks that have a preassigned node, highest priority first. Sorting happens
+   * only after tasks that did not fit on their node have been queued again. Capacity that has
+   * become free then goes to the most important task.
    */
   void sortBound(ToIntFunction<TaskId> priority) {
     if (hasBoundAgain) {

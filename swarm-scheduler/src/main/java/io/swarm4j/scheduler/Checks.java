@@ -284,8 +284,8 @@ final class Checks {
   }
 
   /**
-   * Returns the message for a node that a custom filter or scorer has rejected. After an exception,
-   * the message includes the latest exception.
+   * Returns the message that explains why a user-supplied filter or scorer has ruled out a node. If
+   * the filter or scorer threw an exception, the message quotes its most recent exception.
    */
   String extensionText(int check) {
     boolean failed = check >= firstScorer || (check - EXTENSIONS) % 2 != 0;

@@ -412,8 +412,8 @@ final class ClusterModel {
   }
 
   /**
-   * Returns the {@link NodeTable} slot of a task's node, or -1 if the task is not placed or has
-   * been ordered to stop.
+   * Returns the index of a task's node in the {@link NodeTable}. Returns -1 if the task has no node
+   * or has been ordered to stop.
    */
   int activeOn(TaskId task) {
     int code = index.get(task);

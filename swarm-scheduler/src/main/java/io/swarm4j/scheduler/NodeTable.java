@@ -75,8 +75,8 @@ final class NodeTable {
   final Journal roomChanges = new Journal(ROOM_CHANGES);
 
   /**
-   * The slots of the nodes that were recently added or removed, or whose availability, labels or
-   * other properties have changed.
+   * The table indexes of the nodes that were recently added, removed or changed. A change concerns
+   * a property of the node itself, such as its availability or labels.
    */
   final Journal natureChanges = new Journal(NATURE_CHANGES);
 

@@ -182,8 +182,9 @@ final class RuleBook {
   }
 
   /**
-   * Returns the key under which a service name is indexed. The key includes the scope (tenant) of
-   * the given task group, because names are unique only within a scope.
+   * Returns the index key for a service name that a task group's spec uses. The key is the
+   * lower-case name, prefixed with the tenant's scope if the group belongs to a tenant. The prefix
+   * is needed because different tenants can use the same service name.
    */
   private static String key(TaskGroup group, String name) {
     String lowerCase = name.toLowerCase(Locale.ROOT);

@@ -69,8 +69,9 @@ final class RuledFill implements NodeSelector {
   }
 
   /**
-   * Adds the service's existing tasks to the task counts of their spread branches, such as zones or
-   * racks. This includes tasks on nodes that cannot take another task.
+   * Counts the service's existing tasks in each branch of the spread tree. A branch is a group of
+   * nodes, such as a zone or a rack, over which the tasks are spread. Tasks count even if their
+   * node cannot take another task.
    */
   private void countPresent(List<int[]> attributes, Map<List<Integer>, Branch> branches) {
     IntCounts counts = group.service.counts;

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rules {
   /**
-   * Whether this service has mutual required affinities with other services, so that its tasks can
-   * be placed only where there is room for the tasks of those services, too.
+   * Whether this service belongs to a group of services whose affinity rules require them to run
+   * near each other. If so, a task of this service can be placed only where there is also room for
+   * the tasks of the other services.
    */
   final boolean inAffinityGroup;
 

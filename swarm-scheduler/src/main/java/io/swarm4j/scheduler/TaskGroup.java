@@ -56,8 +56,8 @@ final class TaskGroup {
   final Needs needs;
 
   /**
-   * The nodes that meet the group's load-independent requirements, such as constraints and
-   * platform.
+   * The nodes that could run this group's tasks if they had room. These nodes meet the requirements
+   * that do not depend on load, such as constraints and platform.
    */
   final NodeSet.Shared nature;
 

@@ -134,8 +134,8 @@ final class DockerContainer extends SteppedContainer {
   }
 
   /**
-   * Deletes the task's secret and config files if {@code neverStarts} is true. Such a task stays in
-   * the task history, but its secrets do not need to be kept.
+   * Deletes the task's secret and config files if {@code neverStarts} is true. A task whose
+   * container will never start stays in the task history, but has no further use for these files.
    */
   private void forgetFilesIf(boolean neverStarts) {
     if (neverStarts) {

@@ -45,9 +45,10 @@ final class HostCheckTimer {
   /**
    * Creates a timer, which runs no check until {@link #changed} is first called.
    *
-   * @param listening returns whether all changes are currently being reported. When reporting
-   *     stops, {@link #changed} must be called
-   * @param check the check to run, which is repeated if it fails
+   * @param listening returns whether notifications of changes to the host's network configuration
+   *     are currently being received. The caller must call {@link #changed} when these
+   *     notifications stop
+   * @param check checks the host's network configuration. A failed check is retried
    */
   HostCheckTimer(
       Loop loop,
@@ -83,8 +84,8 @@ final class HostCheckTimer {
   private void run() {
     running = true;
     pending.set(false);
-    // Read whether changes are being reported before the check runs, so that the check covers any
-    // change that was not reported.
+    // Determines before the check, not after it, whether change notifications are working. If they
+    // are, the check covers all earlier changes, and every later change causes a notification.
     boolean told = listening.getAsBoolean();
     Callbacks.whenComplete(
         CompletableFuture.completedFuture(null).thenCompose(now -> check.get()),

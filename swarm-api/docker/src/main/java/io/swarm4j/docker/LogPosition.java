@@ -46,8 +46,9 @@ final class LogPosition {
     }
 
     /**
-     * Returns whether a line with this timestamp was already read before the rewind. After the
-     * first new line, this always returns false, so that no line is lost if the clock goes back.
+     * Returns whether a line with this timestamp is a duplicate. Duplicates occur after {@link
+     * #rewind}, when part of the log is read a second time. Once a new line has been read, this
+     * method returns false until the next rewind, so that no line is lost if the clock goes back.
      */
     boolean hasPassed(Instant time) {
       return again && (time.isBefore(at) || (time.equals(at) && toSkip-- > 0));
@@ -83,8 +84,10 @@ final class LogPosition {
   }
 
   /**
-   * Advances the position past a line. Returns false if the line must be skipped, because it was
-   * already read or precedes the start of the reading.
+   * Records that a log line with the given timestamp was received, and returns whether to deliver
+   * it. After a reconnect, part of the log is received again. This method then returns false for a
+   * line that was already delivered, and for a line that is older than the time at which reading
+   * originally began.
    */
   boolean pass(Stream stream, Instant at) {
     beforeFirst = beforeFirst && first != null && at.isBefore(first);

@@ -42,8 +42,9 @@ final class StartErrors extends OutputStream {
   }
 
   /**
-   * Returns whether the first output says that the command does not exist. This check is needed
-   * because older engines return exit code 126 instead of 127 in that case.
+   * Returns whether the output of the exec begins with a message that the command was not found.
+   * The exit code is not enough to detect this, because older container engines return 126 instead
+   * of 127 for a missing command.
    */
   boolean isNotFound() {
     return text().contains("not found") || text().contains("no such file");

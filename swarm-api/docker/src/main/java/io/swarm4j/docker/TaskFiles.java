@@ -178,8 +178,9 @@ final class TaskFiles {
   }
 
   /**
-   * Deletes the files of all tasks except the given ones. It also deletes the directories of dead
-   * nodes whose engines no longer exist.
+   * Deletes the secret and config files of all tasks except the given ones. This method also
+   * deletes the directories that killed node processes have left on this machine. Such a directory
+   * is kept for as long as the data directory of that node's container engine exists.
    */
   void deleteAllBut(Set<TaskId> tasks) {
     if (!isPossible()) {

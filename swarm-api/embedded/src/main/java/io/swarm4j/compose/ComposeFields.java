@@ -134,7 +134,7 @@ final class ComposeFields {
         .orElse("; remove it, or begin it with x- to have it ignored");
   }
 
-  /** Returns the value that represents this section as a whole. */
+  /** Returns the whole YAML mapping whose fields this object reads. */
   Value section() {
     return section;
   }

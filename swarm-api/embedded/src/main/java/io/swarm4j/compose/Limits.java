@@ -21,8 +21,9 @@ final class Limits {
   static final long EXPANDED = 16L << 20;
 
   /**
-   * The maximum amount of data that reading a file may generate, in characters. Expanded variables
-   * count with their length, and generated objects with {@link #PER_OBJECT} each.
+   * The maximum amount of data that a compose file may expand to, in characters. Each substituted
+   * variable adds the length of its value. Each generated object, such as one port of a range, adds
+   * {@link #PER_OBJECT}.
    */
   static final long PRODUCED = 16L << 20;
 

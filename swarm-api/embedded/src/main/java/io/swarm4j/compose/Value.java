@@ -208,9 +208,9 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
   }
 
   /**
-   * Converts this value's text with {@code parser}, for a setting that a task can run without. If
-   * the parser rejects the text, reports the setting as {@linkplain #drop dropped} and returns
-   * null.
+   * Converts this value's text with {@code parser}. Use this method for a setting that a task can
+   * run without. If the parser rejects the text, this method returns null and {@linkplain #drop
+   * reports} that the setting is ignored. That report is a warning, or an error in strict mode.
    */
   <T> @Nullable T parseOrDrop(Function<String, T> parser) {
     return parse(parser, this::drop);

@@ -51,8 +51,9 @@ public final class Guests {
   public static final String CONNECT = "connect";
 
   /**
-   * The command that disconnects a container from the network and stops the placeholder task. Its
-   * output has the same format as that of {@link #CONNECT}.
+   * The command that disconnects a standalone container from a swarm network. The command is
+   * executed in the placeholder task that holds the container's address on that network, and also
+   * stops that task. Its output has the same format as that of {@link #CONNECT}.
    */
   public static final String DISCONNECT = "disconnect";
 

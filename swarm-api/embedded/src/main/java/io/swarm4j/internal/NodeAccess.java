@@ -30,7 +30,10 @@ public interface NodeAccess {
   /** Returns the runtimes of the nodes that run in this process. */
   Map<NodeId, Runtime> runtimes();
 
-  /** Tests the connections to other machines that the data plane's own diagnosis does not cover. */
+  /**
+   * Tests whether this node can connect to the other machines of the swarm. These connections are
+   * not covered when the data plane checks its own configuration.
+   */
   default CompletionStage<List<Diagnosis>> tryPeers() {
     return CompletableFuture.completedFuture(List.of());
   }

@@ -164,8 +164,9 @@ public final class ProgramImages {
   }
 
   /**
-   * Returns the given runtime factories, preceded by the factory that runs the registered programs
-   * and stand-ins if there are any.
+   * Returns the factories in {@code added}, with a factory for this object's programs inserted at
+   * the front. That factory runs the registered programs, and the installed programs that stand in
+   * for container images. It is omitted if there are no such programs.
    *
    * @param others the node's Java images, whose names must differ from the programs' names
    * @param dataDirectory the data directory of the swarm or node, or null if nothing is persisted

@@ -52,9 +52,9 @@ public interface NodeSeat {
   @Nullable Swarm swarm();
 
   /**
-   * Returns the part of the swarm that the node knows locally, or null if the node is locked or not
-   * in a swarm. A worker without access to the swarm's state knows only its own tasks. The default
-   * implementation returns {@link #swarm}.
+   * Returns the swarm as far as this node knows it locally, or null if the node is locked or not in
+   * a swarm. On a worker node that has no access to the swarm's state, the result shows only that
+   * node's own tasks. The default implementation returns {@link #swarm}.
    */
   default @Nullable Swarm local() {
     return swarm();

@@ -52,8 +52,9 @@ final class FixedPorts implements AutoCloseable {
   }
 
   /**
-   * Blocks until the test has acquired the locks for all fixed published ports of its compose file,
-   * or has given up on them.
+   * Locks each fixed published port of a compose file for the given test, so that parallel tests do
+   * not use the same port. This method blocks while another test holds one of the locks. If a lock
+   * cannot be acquired in time, the test continues without it.
    */
   void acquire(StackFile file, String test) {
     List<Integer> ports =

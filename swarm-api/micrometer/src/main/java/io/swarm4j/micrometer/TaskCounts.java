@@ -77,8 +77,8 @@ final class TaskCounts {
     if (reason != null && phase != Phase.RUNNING) {
       waiting.merge(reason.getClass(), 1, Integer::sum);
     }
-    // Tasks on a lost node are not counted, because their last reported state would hide the
-    // missing replicas.
+    // Looks up the task's node in order to skip tasks on lost nodes. Such a task keeps its last
+    // reported state, so counting it would hide that a replica is missing.
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     boolean down = node != null && node.status().state() == NodeState.DOWN;
     if (!down && !(reason instanceof Reason.NodeLost)) {

@@ -314,8 +314,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Saves the node's addresses and credentials, and starts it as a member. If that fails, the data
-   * directory is cleared so that no partial membership remains.
+   * Makes this node a member of a swarm, by saving its addresses and credentials and then starting
+   * its components. If a step fails, the data directory is cleared, so that the node is not left as
+   * a partial member.
    */
   private NodeIdentity enter(
       NodeSettings chosen,

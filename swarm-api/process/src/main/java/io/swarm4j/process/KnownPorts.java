@@ -149,8 +149,8 @@ final class KnownPorts {
     String reached =
         HOST_AND_PORT.matcher(text).replaceAll(found -> reached(origin, found, beside));
     if (!project || shared != null) {
-      // Leaves host names without a port unchanged outside a Compose project. They also cannot be
-      // translated if all tasks share one address.
+      // Stops after translating the host:port pairs. Host names without a port are translated only
+      // for services with Docker Compose semantics, and only if each task has its own address.
       return reached;
     } else if (BEFORE_HOST.matcher(before).matches() && reached.matches(NAME)) {
       reached = address(origin, reached);

@@ -207,6 +207,7 @@ final class ProcessTree {
    * Kills the remaining processes of a task whose main process has just exited.
    *
    * @param leader the pid that the main process had
+   * @param mark the marker that identifies the task's processes
    * @return whether there were any remaining processes
    */
   boolean killRemains(long leader, String mark) {

@@ -25,14 +25,16 @@ final class Unsupported {
   private Unsupported() {}
 
   /**
-   * Checks that the process runtime supports all settings and mounts of a task. For a program that
-   * replaces a container in a Docker Compose file, unsupported settings other than mounts cause
-   * only a warning.
+   * Checks that the process runtime supports all settings and mounts of a task.
    *
-   * @param program whether the task runs a {@code Program}, whose mount paths are translated and
-   *     which therefore supports more kinds of mounts
-   * @throws io.swarm4j.model.InvalidSpecException if any settings are unsupported; it lists all of
-   *     them
+   * <p>The check is more lenient for a program that runs in place of a container from a Docker
+   * Compose file. Its unsupported settings are ignored with a warning, and only unsupported mounts
+   * are errors.
+   *
+   * @param program whether the task runs a {@code Program}. A program supports more kinds of
+   *     mounts, because its mount paths are translated
+   * @throws io.swarm4j.model.InvalidSpecException if any settings are unsupported. The exception
+   *     lists all of them
    */
   static void check(TaskContext task, boolean program) {
     ContainerSpec spec = task.service().task().container();

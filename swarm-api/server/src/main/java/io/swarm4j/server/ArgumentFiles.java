@@ -82,7 +82,7 @@ final class ArgumentFiles {
               && !words.get(1).startsWith(TOKEN_PREFIX);
       return withAddress || !Files.isRegularFile(path(argument)) ? words : List.of(argument);
     } catch (IOException | IllegalArgumentException unreadable) {
-      return List.of(argument); // The error is reported later, when the token is read.
+      return List.of(argument); // SecretArgument reads the file later and reports the error.
     }
   }
 

@@ -46,9 +46,9 @@ final class PathSettings {
   }
 
   /**
-   * Checks whether a data directory that does not exist looks like a mistake. This is the case if
-   * the path is an existing directory followed by a remark, or if it uses shell syntax such as
-   * {@code ~} or a variable.
+   * Checks whether the path of a nonexistent data directory looks mistyped. Two mistakes are
+   * detected. The path may be an existing path followed by stray text, as in {@code /data #
+   * comment}. Or it may contain {@code ~} or a shell variable, which are not expanded.
    *
    * @return an error message, or null if the path is plausible
    */

@@ -176,8 +176,9 @@ final class PropertyCheck {
   }
 
   /**
-   * Fails the start of a standalone swarm if a misplaced property shows that the application was
-   * meant to form a cluster with other members.
+   * Throws if a misspelt or misplaced property lists other cluster members. This method is called
+   * before a standalone swarm starts. Such a property shows that the application was meant to join
+   * a cluster instead.
    */
   void refuseWhenAlone() {
     refuse(

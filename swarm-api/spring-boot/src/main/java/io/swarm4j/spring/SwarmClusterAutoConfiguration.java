@@ -44,9 +44,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 class SwarmClusterAutoConfiguration {
 
   /**
-   * Matches if the application has a property under {@code swarm4j.cluster}. If the artifact {@code
-   * swarm-node} is then missing, the condition fails the start, so that the instances do not each
-   * run a separate swarm.
+   * Matches if the application has a property under {@code swarm4j.cluster}. If it has such a
+   * property but lacks the artifact {@code swarm-node}, this condition throws and the application
+   * does not start. Otherwise each instance of the application would run its own swarm instead of
+   * joining the cluster.
    */
   static final class Configured implements Condition {
     @Override
@@ -207,8 +208,9 @@ class SwarmClusterAutoConfiguration {
   }
 
   /**
-   * Hides the value of an invalid cluster id. The value could be the secret, whose property is next
-   * to the id in the configuration.
+   * Returns a copy of a validation error for the cluster id, with the rejected value hidden. The
+   * user may have entered the cluster's secret as the id by mistake, because the two properties are
+   * adjacent in the configuration.
    */
   private static Fault hidden(Fault fault) {
     return new Fault(fault.code(), fault.path(), Disclosure.HIDDEN, fault.accepted());

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public interface Relays {
 
   /**
-   * Declares that the runtime will route all of a task's traffic through relays. Call this method
-   * before the task starts.
+   * Declares that the runtime will send all of a task's traffic through relay ports, where injected
+   * network faults take effect. Call this method before the task starts.
    */
   void covers(TaskId task);
 

@@ -116,7 +116,7 @@ public final class JvmImages {
      */
     public Builder image(String name, JvmImage code, Consumer<ImageBuilder> more) {
       Objects.requireNonNull(code, "code");
-      ContainerSpec.of(name); // This call rejects a name that no service could refer to.
+      ContainerSpec.of(name); // Throws if the name is not a valid image reference.
       ImageBuilder image = new ImageBuilder();
       more.accept(image);
       register(ImageNames.normalized(name), image.build(code));

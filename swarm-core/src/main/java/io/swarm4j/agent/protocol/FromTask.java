@@ -27,7 +27,10 @@ public sealed interface FromTask {
       lines = List.copyOf(lines);
     }
 
-    /** Creates a batch that does not follow any missing lines. */
+    /**
+     * Creates a batch of log lines with {@code afterLoss} set to false, meaning that no lines were
+     * lost before it.
+     */
     public Lines(List<LogLine> lines) {
       this(lines, false);
     }

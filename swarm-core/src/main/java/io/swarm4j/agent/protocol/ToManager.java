@@ -80,14 +80,14 @@ public sealed interface ToManager {
   }
 
   /**
-   * Reports that the node currently cannot run tasks, without opening a session. The manager
-   * answers with {@link ToNode.Refused}.
+   * Tells the manager that the node currently cannot run tasks. This message does not open a
+   * session, and the manager answers it with {@link ToNode.Refused}.
    *
    * @param node the id of the reporting node
-   * @param why the reason, such as an engine that does not answer
+   * @param why the reason, such as a container engine that does not respond
    * @param ended the final statuses of the tasks that the node has stopped because it is shutting
    *     down
-   * @param usage the final usage of those tasks
+   * @param usage the final resource usage of those tasks
    */
   record Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage)
       implements ToManager {

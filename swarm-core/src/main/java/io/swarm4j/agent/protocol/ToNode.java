@@ -80,7 +80,7 @@ public sealed interface ToNode {
       deletions = deletions == null ? List.of() : List.copyOf(deletions);
     }
 
-    /** Creates an acknowledgement without volume deletion orders. */
+    /** Creates a heartbeat acknowledgement that does not ask the node to delete any volumes. */
     public HeartbeatHeard(
         long session,
         Duration next,

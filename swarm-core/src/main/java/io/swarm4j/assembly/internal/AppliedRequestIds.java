@@ -51,9 +51,9 @@ final class AppliedRequestIds {
   }
 
   /**
-   * Returns whether this manager has received every commit after {@code base} up to {@code
-   * revision} from the log. If it received a snapshot instead, it may have missed the id of an
-   * applied request.
+   * Returns whether this manager has seen each individual commit after revision {@code base}, up to
+   * {@code revision}. A manager that caught up through a snapshot has skipped commits, and so does
+   * not know which requests those commits applied.
    */
   boolean sawEveryCommit(long base, long revision) {
     return revision == base || (newest == revision && contiguousAfter <= base);

@@ -54,9 +54,10 @@ public final class CompositeRuntime implements Runtime {
   }
 
   /**
-   * Returns the description of the first runtime that pulls images, or of the first runtime if none
-   * does. The labels, images and problems of all runtimes are merged into it, as are the
-   * singletons, shards and jobs that they declare.
+   * Returns one node description that combines all runtimes. It is based on the description of the
+   * first runtime that can pull images, or of the first runtime if none can. The labels, images and
+   * problems of all runtimes are added to it. So are the singletons, shards and jobs that the
+   * runtimes declare.
    */
   @Override
   public NodeDescription describe() {

@@ -42,8 +42,8 @@ public final class RequestReceipts {
   public static final String OF_WRITES = StoredRecord.RESERVED + "write";
 
   /**
-   * The minimum time for which a receipt (the stored record that a request was applied) of the kind
-   * {@link #OF_WRITES} is kept.
+   * The minimum time for which receipts of the kind {@link #OF_WRITES} are kept. A receipt is a
+   * stored record that shows that a request was applied, so that a retry is not applied again.
    */
   public static final Duration WRITE_RETENTION = Duration.ofMinutes(2);
 

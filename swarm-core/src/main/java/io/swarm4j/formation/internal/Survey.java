@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the responses that one member has received from the configured addresses. Its
- * methods implement the rules of {@link Formation} as pure functions, without timers or side
- * effects.
+ * The statuses that the local member has collected by querying each address in the cluster's member
+ * list. The methods of this record decide the next step of {@link Formation}, such as whether to
+ * create a new swarm. They are pure functions, without timers or side effects.
  *
  * @param answers the status of each member that responded, by address, including the local member
  * @param silent the reason why each remaining address did not respond

@@ -37,9 +37,11 @@ public final class ComposeProject {
   public static final String RESTART_KILLED = "restart-killed";
 
   /**
-   * The environment variable that names the service whose network a sidecar shares through {@code
-   * network_mode}. The variable's name ends in {@code HOST}, so a program that runs outside a
-   * container receives the service's address in it.
+   * The environment variable that tells a sidecar which service's network it shares through {@code
+   * network_mode}. Its value is the name of that service.
+   *
+   * <p>The variable's name ends in {@code HOST} on purpose. For a program that runs outside a
+   * container, the runtime replaces a service name in such a variable with the service's address.
    */
   public static final String NETWORK_HOST = "SWARM_NETWORK_HOST";
 

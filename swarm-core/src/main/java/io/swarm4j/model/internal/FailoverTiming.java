@@ -132,9 +132,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns the time after a node's last heartbeat by which all its fenced tasks (tasks that may
-   * run only while they hold a lease) have stopped. This time is the lease plus two stop grace
-   * periods, the second of which allows for the forced kill.
+   * Returns how long after a node's last heartbeat all of its fenced tasks have certainly stopped.
+   * A fenced task may run only while its node holds a lease. The result is the duration of the
+   * lease plus two stop grace periods. The second grace period allows time for the forced kill.
    */
   public Duration fence() {
     return lease().plus(stopGrace().multipliedBy(2));

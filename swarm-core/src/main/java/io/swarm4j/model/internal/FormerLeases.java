@@ -36,8 +36,8 @@ public record FormerLeases(Duration remaining, boolean recovered) {
   }
 
   /**
-   * Returns a copy of the cluster that records this wait for earlier leases, encoded in its {@code
-   * longerBeatsUntil} field.
+   * Returns a copy of the cluster whose {@code longerBeatsUntil} field encodes this value. The
+   * field tells a leader how long to wait for previously granted leases to expire.
    *
    * @param now the time at which the returned cluster is written to the store
    */

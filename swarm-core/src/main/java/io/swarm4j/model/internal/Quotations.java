@@ -28,7 +28,8 @@ final class Quotations {
       Pattern.compile("\\\\{1,4}(x\\p{XDigit}{2}|u\\p{XDigit}{4})|%00");
 
   /**
-   * The characters that delimit a word. A match is widened up to the nearest of these characters.
+   * The characters that delimit a word. If a text contains part of a sensitive value, the redacted
+   * range is extended to the nearest delimiters.
    */
   private static final String DELIMITERS = " \t\r\n\"'`";
 

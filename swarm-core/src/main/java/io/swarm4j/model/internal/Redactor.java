@@ -212,7 +212,10 @@ public final class Redactor {
         .forEach(part -> hide(name, part));
   }
 
-  /** Adds a secret to the values that are hidden, even where a text contains only a part of it. */
+  /**
+   * Registers a secret value that this redactor replaces with {@code name}. The secret is redacted
+   * even if a text contains only a part of it.
+   */
   public Redactor hide(String name, String value) {
     values.add(Map.entry(name, value));
     return this;

@@ -23,8 +23,8 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
   public static final int ABSENT = -1;
 
   /**
-   * The kind of swarm object that serves as a register, that is, as the value that the
-   * linearizability test reads and writes.
+   * The kind of swarm object that the linearizability test uses as a register. A register holds a
+   * single value, which the test reads and writes.
    */
   public enum Kind {
     RECORD(Type.PUT, Type.PUT, Type.COMPARE_AND_SET, Type.REMOVE),
@@ -60,7 +60,7 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
    */
   public enum Type {
     READ,
-    /** Writes the value, and creates the register (the object under test) if it does not exist. */
+    /** Writes the value. The swarm object under test is created if it does not exist. */
     PUT,
     /**
      * Creates the swarm object that the linearizability test reads and writes. The call is rejected

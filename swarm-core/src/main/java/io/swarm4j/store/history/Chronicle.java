@@ -85,7 +85,7 @@ public final class Chronicle {
   // The completed batches of commits that are not yet encoded compactly. They are newer than the
   // packed commits.
   private final List<FullBatch> batches;
-  private final @Nullable Recent recent; // The open batch, with the newest commits.
+  private final @Nullable Recent recent; // The newest commits; still being filled.
   private final long since;
   private final Instant sinceTime;
 

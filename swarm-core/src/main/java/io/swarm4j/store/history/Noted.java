@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The changes of one commit that the change history keeps in memory until it encodes them
- * compactly.
+ * The changes of one commit that belong in the swarm's change history. They are kept in memory in
+ * this form until the history compresses them.
  *
  * @param changes all changes that are {@linkplain Undo#isOfNote relevant to the history}, and
- *     possibly other task changes; empty if no change is relevant
- * @param weight the estimated size of the changes, in units of the space that one task update takes
+ *     possibly other task changes. The list is empty if no change is relevant
+ * @param weight the estimated size of the changes, where one task update counts as 1
  */
 public record Noted(List<Change> changes, int weight) {
   private static final Noted NOTHING = new Noted(List.of(), 0);

@@ -36,7 +36,10 @@ public final class KeyVault {
   private static final String KEYS = "data-keys";
   private static final String KEY_OF_KEYS = "data-keys.key";
 
-  /** Returns whether the file has the name of one of the two files of a vault. */
+  /**
+   * Returns whether the file has the name of the data key file, or of the file with the key that
+   * encrypts the data keys.
+   */
   public static boolean isPartOfOne(Path file) {
     return Set.of(KEYS, KEY_OF_KEYS).contains(file.getFileName().toString());
   }

@@ -41,8 +41,8 @@ public final class SealedState {
   private static final int BLOCK = 256 << 10;
 
   /**
-   * The first feature level (version of the data that all nodes understand) at which snapshots
-   * include the change history.
+   * The first feature level at which snapshots include the change history. The feature level is the
+   * version of the data format that all nodes of the swarm understand.
    */
   private static final int WITH_HISTORY = 2;
 

@@ -17,8 +17,8 @@ import java.time.Instant;
  */
 public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
   /**
-   * The longest span that can be added to a reading, which keeps the difference between two
-   * readings within a {@code long}.
+   * The longest duration that can be added to a monotonic time. The limit keeps the difference
+   * between two times, in nanoseconds, within the range of a {@code long}.
    */
   private static final Duration MAX_SPAN = Duration.ofDays(36_500);
 

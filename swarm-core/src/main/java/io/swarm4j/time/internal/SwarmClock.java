@@ -312,11 +312,12 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * An estimate of another machine's wall clock.
+   * An estimate of another machine's wall clock. The estimated remote time is {@code origin} plus
+   * the value of the local monotonic clock.
    *
    * @param origin the time that the remote clock showed when the local monotonic clock was at zero
-   * @param behindSince the time since which the remote readings have been earlier than this
-   *     estimate, or null if they agree with it
+   * @param behindSince when the other machine began to report times that are earlier than the
+   *     estimate, or null if its reports agree with the estimate
    */
   private record RemoteClock(Instant origin, @Nullable MonotonicTime behindSince) {}
 

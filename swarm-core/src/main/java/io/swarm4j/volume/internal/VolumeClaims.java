@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and updates volume claims. A claim records which volume holds the data of a service's slot
- * (replica position). A slot has one claim for each volume name that it mounts.
+ * Reads and updates volume claims. A claim records which volume holds the data of one slot. A slot
+ * is the stable position of a replica in its service, such as {@code web.2}. Each slot has one
+ * claim for each volume name that it mounts.
  */
 public final class VolumeClaims {
   private static final SlotKey FIRST = new SlotKey.Numbered(1);

@@ -364,8 +364,8 @@ final class AllocatorState {
   }
 
   /**
-   * Returns the ports that queued services request by number. These ports must not be assigned
-   * dynamically to other services.
+   * Returns the explicitly numbered published ports of the services that are still waiting for
+   * allocation. These ports must not be assigned dynamically to other services.
    */
   private Set<PortKey> spokenPorts(Transaction tx) {
     Set<PortKey> spoken = new HashSet<>();

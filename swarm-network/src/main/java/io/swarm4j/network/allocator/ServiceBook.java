@@ -123,8 +123,9 @@ final class ServiceBook {
   }
 
   /**
-   * Returns the ports that must not be assigned dynamically. These are the ports in {@code spoken},
-   * which services request by number, and the ports on which nodes themselves listen.
+   * Returns the ports that must not be chosen when a service is assigned a published port
+   * dynamically. The result contains {@code spoken}, the ports that services have requested
+   * explicitly. It also contains the ports on which the nodes themselves listen.
    */
   private static Set<PortKey> withPortsOfNodes(State state, ServiceSpec spec, Set<PortKey> spoken) {
     if (spec.endpoint().ports().stream().noneMatch(port -> port.published() == 0)) {

@@ -43,8 +43,8 @@ final class TaskBook {
   private final List<Task> latest = new ArrayList<>();
 
   /**
-   * The service whose network requests are cached in {@code lastWishes}. Consecutive tasks usually
-   * belong to the same service.
+   * The service whose requested networks are cached in {@code lastWishes}. One cache entry is
+   * enough, because consecutive tasks usually belong to the same service.
    */
   private @Nullable ServiceId lastService;
 

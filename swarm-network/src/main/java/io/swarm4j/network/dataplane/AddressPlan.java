@@ -200,8 +200,8 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Returns the cluster's address pools that lie in the loopback network. These are the overlay
-   * ranges of a swarm whose nodes are processes on one machine.
+   * Returns those address pools of the swarm that consist of loopback addresses. A swarm whose
+   * nodes are processes on one machine takes the subnets of its overlay networks from such pools.
    */
   public static List<Subnet> overlays(State state) {
     return state.cluster().spec().addressPools().stream()

@@ -32,7 +32,11 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
     this.time = time;
   }
 
-  /** Returns the swarm's address plan, and leases a free block first if none is leased yet. */
+  /**
+   * Returns the layout of the loopback addresses that this swarm uses. If the swarm has no block of
+   * loopback addresses yet, this method first reserves a block that no other swarm on the machine
+   * uses.
+   */
   public synchronized AddressPlan plan() {
     AddressPlan present = plan;
     if (present == null) {

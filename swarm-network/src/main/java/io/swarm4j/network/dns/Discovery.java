@@ -79,10 +79,12 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * Creates an instance for a data plane that serves only some of the allocated addresses.
+   * Creates a name lookup that returns only the addresses to which the data plane can deliver
+   * traffic.
    *
-   * @param held tests whether the data plane serves an address. Other allocated addresses are never
-   *     returned, because they may belong to a host outside the swarm
+   * @param held tests whether the data plane serves an address. An address that fails this test is
+   *     never returned, even if the swarm has allocated it, because it may belong to a host outside
+   *     the swarm
    */
   public Discovery(Supplier<? extends State> states, Predicate<Ip> held) {
     this(states, held, false);

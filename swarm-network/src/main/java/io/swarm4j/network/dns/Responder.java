@@ -29,7 +29,10 @@ final class Responder {
 
   /** Who answers a client's queries for names outside the swarm. */
   enum Fallback {
-    /** The host's upstream servers, unless all of the client's networks are internal. */
+    /**
+     * The host's upstream DNS servers answer the query. They are not used if all of the client's
+     * networks are internal.
+     */
     UPSTREAMS,
     /** This server refuses the query, so that the client falls back to its own DNS servers. */
     OWN_SERVERS,

@@ -87,8 +87,9 @@ final class MetricsBench {
   }
 
   /**
-   * Returns the median ratio of several alternations. The median is not distorted by an occasional
-   * garbage collection.
+   * Returns the factor by which metrics slow the work down. The work is timed with and without
+   * metrics {@code turns} times. The result is the median of the ratios, which an occasional
+   * garbage collection does not distort.
    */
   private static double ratio(Swarm swarm, DoubleSupplier work, int turns, RandomGenerator order) {
     return DoubleStream.generate(() -> turn(swarm, work, order.nextBoolean()))

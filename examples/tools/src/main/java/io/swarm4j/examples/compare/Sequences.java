@@ -113,8 +113,9 @@ final class Sequences {
       // Detects a network option on a job, because Docker never releases the networks of a job's
       // tasks.
       boolean leaks = jobs.contains(service.toLowerCase(Locale.ROOT)) && flag.contains("--network");
-      // Detects a relative mount path. Both swarms accept it and then reject one task after
-      // another, so they never settle.
+      // Detects a relative mount path, so that the flag is left out. Docker and Swarm4J both accept
+      // such a spec and then reject each new task, so neither reaches a stable state that could be
+      // compared.
       boolean loops = runs && flag.contains("=relative");
       if (!leaks && !loops) {
         flags.add(flag.replace("[-add]", update ? "-add" : ""));

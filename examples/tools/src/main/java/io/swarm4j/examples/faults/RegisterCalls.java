@@ -11,7 +11,10 @@ import java.util.concurrent.CompletionException;
  * its manager processes.
  */
 final class RegisterCalls {
-  /** The prefix of the answer to a call that failed with an error it must never produce. */
+  /**
+   * The prefix of a manager process's reply when a test call has failed with an unexpected
+   * exception. Such a failure must never occur, unlike a rejection or an unknown outcome.
+   */
   static final String UNEXPECTED = "OK unexpected";
 
   private RegisterCalls() {}

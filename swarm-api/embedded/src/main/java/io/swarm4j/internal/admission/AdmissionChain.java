@@ -66,9 +66,10 @@ public final class AdmissionChain implements AutoCloseable {
   private static final int MAX_REVIEWS = 200;
 
   /**
-   * The number of admission reviews of a request whose decisions are invalidated by any change to
-   * the state that the hooks read. Later reviews ignore the progress of tasks, nodes and roll-outs,
-   * which changes faster in a busy swarm than a hook can answer.
+   * The number of times that a request is reviewed strictly by the admission hooks. A review is
+   * repeated if state that the hooks read changes before the request commits. For a strict review,
+   * every such change counts. Later reviews ignore the progress of tasks, nodes and roll-outs,
+   * because in a busy swarm that progress changes faster than a hook can answer.
    */
   private static final int STRICT_REVIEWS = 2;
 
@@ -126,8 +127,9 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * Runs a request with {@code runner}, and repeats it until the admission hooks have reviewed all
-   * of its changes.
+   * Runs a request with {@code runner}, subject to the admission hooks. If the request makes
+   * changes that the hooks have not reviewed yet, its writes are discarded. The hooks then review
+   * those changes, and the request runs again.
    */
   public <T, R> CompletionStage<R> submit(
       RequestContext context, Function<Transaction, T> request, Runner<T, R> runner) {

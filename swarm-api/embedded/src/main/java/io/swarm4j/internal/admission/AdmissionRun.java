@@ -49,8 +49,9 @@ public final class AdmissionRun {
   private final Set<Proposal> open = new LinkedHashSet<>();
 
   /**
-   * The changes, as approved by the admission hooks, that the request obtained from {@link
-   * #admitted} and has therefore already applied to its writes.
+   * The changes that {@link #admitted} has returned to the request, in the form that the admission
+   * hooks approved. The request has already written them in that form, so they need no further
+   * review.
    */
   private final Set<Proposal> taken = new HashSet<>();
 
@@ -108,9 +109,9 @@ public final class AdmissionRun {
   }
 
   /**
-   * Returns whether applying the spec {@code wanted} would leave an existing network, secret or
-   * config unchanged. That is the case if the object already has this spec, or if the admission
-   * hooks change {@code wanted} into the object's spec.
+   * Returns whether submitting the spec {@code wanted} would leave an existing network, secret or
+   * config unchanged. This is the case if the object already has that spec. It is also the case if
+   * the admission hooks would rewrite {@code wanted} to the spec that the object already has.
    */
   public static boolean wouldBecome(Object wanted, StoreObject present) {
     AdmissionRun review = CURRENT.get();

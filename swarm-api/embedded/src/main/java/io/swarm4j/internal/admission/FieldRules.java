@@ -123,11 +123,13 @@ final class FieldRules<C> {
     }
 
     /**
-     * Checks each component of a record that is set.
+     * Checks the components of a record against the allow-list. Components that are null, zero or
+     * false are skipped.
      *
-     * @param place the record's path within the spec, including list indexes, for error messages
-     * @param path the record's path starting with the spec's type name and without indexes, for
-     *     matching exempt fields
+     * @param place the record's position in the spec, as error messages show it. It includes list
+     *     indexes
+     * @param path the record's position in the form that is used to look up fields that are exempt
+     *     from the check. It begins with the spec's type name and has no list indexes
      */
     void record(Record record, String place, String path) {
       for (RecordComponent field : record.getClass().getRecordComponents()) {

@@ -120,8 +120,9 @@ final class HeapGuard {
   /** Lazily looks up the heap's memory pools for long-lived objects. */
   private static final class Pools {
     /**
-     * The bytes reserved for temporary copies of a large request. This matters for garbage
-     * collectors whose old generation can grow to the whole heap.
+     * The heap space that is kept free for temporary copies of a large request, in bytes. This
+     * reserve matters if the garbage collector lets the old generation fill the whole heap, which
+     * would leave no room for those copies.
      */
     private static final long HEADROOM = HeapShare.of(6, 0, 24 << 20);
 

@@ -182,8 +182,9 @@ final class QuotaUsage {
   }
 
   /**
-   * Returns the number of tasks that a service counts for in the quota, including concurrent job
-   * runs and the extra tasks of updates.
+   * Returns the number of tasks that are charged to the quota for a service. For a job, this covers
+   * all runs that may be active at the same time. For other services, it covers the replicas and
+   * all but one of the extra tasks that an update or rollback runs beside them.
    */
   static long tasks(State whole, Service service) {
     ServiceSpec spec = service.spec();

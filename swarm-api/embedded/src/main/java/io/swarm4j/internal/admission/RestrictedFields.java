@@ -427,8 +427,9 @@ final class RestrictedFields {
   }
 
   /**
-   * Returns whether a mount source is allowed. Only volume names are restricted here, because other
-   * mounts are accepted or rejected by their type.
+   * Returns false if a volume mount uses {@code source} and it is not an allowed volume name. The
+   * sources of other mounts always pass, because a separate rule accepts or rejects those mounts by
+   * their type.
    */
   private boolean isSource(String source) {
     return VOLUME_NAME.matcher(source).matches()

@@ -28,8 +28,9 @@ final class StateCapacity {
   private static final double SHARE = 0.6;
 
   /**
-   * A scope (tenant) counts as small if it uses at most {@code 1 / SMALL} of the manager's capacity
-   * for stored state.
+   * A tenant counts as small if its objects take at most {@code 1 / SMALL} of the manager's
+   * capacity for stored state. Requests of small tenants are still accepted when that capacity is
+   * slightly exceeded.
    */
   private static final int SMALL = 64;
 

@@ -185,8 +185,9 @@ final class TaskCopies {
   }
 
   /**
-   * Returns whether the cached job runs are the same instances as {@code runs}. Run numbers cannot
-   * be compared instead, because the number of a rejected run is reused.
+   * Returns whether the cached job runs in {@code known} are the same objects as {@code runs}.
+   * Comparing run numbers would not be enough. If a request to start a run is rejected, the next
+   * run gets the same number.
    */
   private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
     return known.size() == runs.size()

@@ -47,8 +47,9 @@ final class DeadEnd {
   private final List<ServiceId> services;
 
   /**
-   * Whether the swarm is embedded in this JVM, in which case no node with other images or free
-   * ports can join.
+   * Whether all nodes of the swarm run in this JVM. If so, a task that no current node can start is
+   * treated as a permanent failure, because no node with the missing image or a free port can join
+   * later.
    */
   private final boolean embedded;
 

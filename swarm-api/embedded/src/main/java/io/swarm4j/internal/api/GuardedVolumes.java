@@ -30,8 +30,8 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
   @Override
   public CompletionStage<Boolean> remove(String name) {
 
-    // Only reads the swarm's state, which a worker node can do as well. The data that is removed is
-    // not part of that state.
+    // This call also works on a worker node, because it only reads the swarm's state. The volume's
+    // data, which it deletes, is stored outside that state.
     return host.call(
         context ->
             host.forUsers(

@@ -329,8 +329,8 @@ final class JobCall {
                   + ": the job was removed, or keeps too few runs"));
     } else if (present != null && current.isQueuedIn(state, present)) {
       if (!current.wasQueued && context.isAbandoned()) {
-        // Removes the call from the queue now, because the caller gave up while the request to
-        // queue it was in flight.
+        // Removes this call from the job's queue of waiting calls. The caller stopped waiting while
+        // the request to enqueue the call was still in flight.
         leaveQueue();
       }
       current.step = Step.ACCEPTED;

@@ -58,9 +58,12 @@ final class PreviousRun implements AutoCloseable {
   }
 
   /**
-   * Returns the connector through which a node's new agent reaches the managers. If the swarm's
-   * previous run was closed normally, the connector of the node's first agent reports the tasks of
-   * that run as shut down instead of failed.
+   * Returns the connector through which a node's new agent reaches the managers. This is usually
+   * {@code managers} itself.
+   *
+   * <p>The first agent of each node finds that the tasks from before the swarm's restart are gone,
+   * and reports them as failed. If the swarm was closed normally, that agent gets a connector that
+   * changes these reports to "shut down".
    */
   Managers forAgentOf(String node, Managers managers) {
     if (crashed || !started.add(node)) {

@@ -136,7 +136,8 @@ public record Tally(
     Duration life = Duration.between(failed.meta().createdAt(), failed.meta().updatedAt());
     boolean again = hasCrashed(view, service, slot, newest - 2);
     if (again) {
-      // Subtracts the restart delay, which a restarted task spent waiting rather than running.
+      // Subtracts the restart delay from the failed task's lifetime. That task was itself a
+      // restart, so it waited for this delay before it began to run.
       life = life.minus(service.spec().task().effectiveRestart().delay());
     }
     Duration watched = service.spec().effectiveUpdate().monitor();
@@ -147,8 +148,8 @@ public record Tally(
   }
 
   /**
-   * Returns whether the newest task of a slot follows two consecutive crashes and has not yet run
-   * long enough to be considered stable.
+   * Returns whether a replica is in a crash loop. This is the case if its previous two tasks have
+   * both crashed, and its newest task has not yet run long enough to be considered stable.
    */
   static boolean isInCrashLoop(View view, Service service, SlotKey key, Instant now) {
     List<Task> slot = view.tasksIn(service.id(), key);

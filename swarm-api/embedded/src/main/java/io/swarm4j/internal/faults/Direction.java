@@ -112,7 +112,10 @@ final class Direction {
     return new Booking(lines, data.position() + size, at);
   }
 
-  /** Records that all data from the last call of {@link #due} has been delivered. */
+  /**
+   * Records that the caller has written all the data that the last call of {@link #due} returned.
+   * The oldest queued chunk is removed once all of its bytes have been written.
+   */
   void delivered() {
     booking = null;
     ByteBuffer data = chunks.element().data();

@@ -152,9 +152,11 @@ public final class FaultInjection implements AutoCloseable {
   }
 
   /**
-   * Simulates the crash of an agent by running {@code halt} while the node's tasks keep running.
+   * Simulates the crash of a node's agent. The node's runtime stays open, so its tasks keep running
+   * and the next agent can recover them.
    *
-   * @param observed a runtime that {@link #observe} has returned
+   * @param observed the node's runtime, as {@link #observe} returned it
+   * @param halt stops the agent
    */
   public void killAgent(Runtime observed, Runnable halt) {
     ((ObservedRuntime) observed).outlive(halt);

@@ -112,8 +112,8 @@ public final class DryRun implements AutoCloseable {
     store = new Store(loop, MemoryLog.startingAt(Confinement.whole(start)));
     List<Reconciler> components =
         new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
-    // Omits the reconciler that expires the stored records of committed transactions. It would load
-    // all these records, and has no effect on a plan.
+    // Omits the reconciler that deletes expired transaction receipts. It would load every receipt,
+    // and does not affect the result of the dry run.
     components.removeIf(Receipts.class::isInstance);
     // Omits the reconciler that starts queued job runs, because a dry run does not predict those
     // runs.

@@ -205,8 +205,8 @@ final class Draft {
   }
 
   /**
-   * Resolves the draft's image tags, builds the request from the digests, and submits the request
-   * to the leader.
+   * Submits this transaction to the leader. The image tags in its specs are first resolved to
+   * digests, and {@code request} then builds the request from these digests.
    */
   <T> CompletionStage<T> submit(Function<ImagePins, Function<Transaction, T>> request) {
     ImageResolver registry = unresolved.isEmpty() ? ImageResolver.NONE : host.registry();
@@ -214,10 +214,12 @@ final class Draft {
   }
 
   /**
-   * Applies the draft's writes to a transaction, unless an object that the draft read has changed.
+   * Applies the recorded writes to {@code tx}. Nothing is applied if an object that the user's
+   * transaction function read has changed since.
    *
-   * @return the versions of all objects that were read or targeted by a write, even by a write that
-   *     changed nothing; null if a read is stale and nothing was applied
+   * @return the versions of all objects that the function read or wrote, including those that a
+   *     write left unchanged. The result is null if nothing was applied because an object had
+   *     changed
    */
   @Nullable List<Premise> applyTo(Transaction tx, ImagePins pins) {
     if (!Premise.hold(reads.values(), tx)) {

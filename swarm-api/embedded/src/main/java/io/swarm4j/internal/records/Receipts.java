@@ -35,9 +35,9 @@ public final class Receipts implements Reconciler {
   static final String OF_REQUESTS = RequestReceipts.OF_REQUESTS;
 
   /**
-   * The record kind of the receipts for single writes with a generated request id. A receipt
-   * records that a request was applied, so that a retry is not applied twice. These receipts are
-   * needed only while the call is in progress.
+   * The record kind of the receipts for single writes whose request id was generated automatically.
+   * A receipt records that a request was applied, so that a retry is not applied twice. Receipts of
+   * this kind are needed only until the API call that made the write has returned.
    */
   static final String OF_WRITES = RequestReceipts.OF_WRITES;
 

@@ -60,8 +60,8 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
   }
 
   /**
-   * Returns the lower-case name of the declared singleton, shard or job, which is the key under
-   * which the store indexes its service.
+   * Returns the lower-case name of the service that runs this singleton, shard or job. The store
+   * indexes services by their lower-case names.
    */
   String key() {
     return spec.name().toLowerCase(Locale.ROOT);

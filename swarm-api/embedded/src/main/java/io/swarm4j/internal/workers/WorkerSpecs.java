@@ -119,8 +119,8 @@ public final class WorkerSpecs {
 
   private static ServiceSpec fenced(String name, String kind, RestartPolicy restart) {
     ServiceSpec spec =
-        // Set the image separately, so that an invalid name is reported as a name error and not as
-        // an image error.
+        // Starts with a placeholder image, because the real image is derived from the name. An
+        // invalid name is then reported as an error in the name, and not in the image.
         ServiceSpec.of(name, "worker")
             .withImage("swarm4j/worker/" + name.toLowerCase(Locale.ROOT) + ":" + kind);
     return spec.withTask(spec.task().withRestart(restart))

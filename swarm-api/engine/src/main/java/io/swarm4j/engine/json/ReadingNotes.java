@@ -48,7 +48,10 @@ final class ReadingNotes {
     return leftOut;
   }
 
-  /** Enables the collection of faults, so that parsing continues after an invalid nested object. */
+  /**
+   * Makes the parser record the validation errors of a nested object and continue, instead of
+   * failing at the first invalid object.
+   */
   void collect() {
     collecting = true;
   }

@@ -31,8 +31,9 @@ public final class TaskTexts {
   /**
    * A cache entry with a task and its JSON.
    *
-   * @param remark the text of the {@code Err} field. It is compared separately, because it also
-   *     depends on other tasks, such as a successor on another node.
+   * @param remark the text of the {@code Err} field in the JSON. The entry is valid only while this
+   *     text is unchanged. The text can change even if the task does not, because it also depends
+   *     on other tasks, such as a replacement on another node
    */
   private record Text(Task task, String remark, byte[] json) {}
 

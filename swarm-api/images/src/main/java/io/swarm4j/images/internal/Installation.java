@@ -80,8 +80,14 @@ final class Installation {
   }
 
   /**
-   * Returns a program that runs the shell script {@code name} from this package's resources. The
-   * script receives {@code program}, {@code text} and {@code more} as its arguments.
+   * Returns a program that runs a shell script from this package's resources. The remaining
+   * parameters become the script's arguments, in order.
+   *
+   * @param name the file name of the script
+   * @param program the installed executable that the script uses
+   * @param text the first line that a server's script prints to the log, or an empty string for a
+   *     client's script
+   * @param more any further arguments
    */
   static Program script(String name, Path program, String text, String... more) {
     String script = resource("common.sh") + resource(name);

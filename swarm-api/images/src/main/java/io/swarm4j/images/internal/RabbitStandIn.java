@@ -95,8 +95,9 @@ public final class RabbitStandIn implements StandIn {
   }
 
   /**
-   * Returns the program with free ports for Erlang and the plugins in its environment. Each task
-   * needs its own ports, because Erlang's port mapper always binds 127.0.0.1.
+   * Returns a copy of the program whose environment variables name free ports for Erlang and for
+   * RabbitMQ's plugins. Tasks cannot all use the same port numbers, because Erlang's port mapper
+   * always binds 127.0.0.1, which all tasks share.
    */
   private static Program withFreePorts(Program program) {
     List<String> ports = freePorts(FREE_PORTS);

@@ -12,12 +12,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the listen, advertise and data path addresses of a node, and holds the values that the
- * node saves between restarts.
+ * Chooses the listen, advertise and data path addresses of a node. The node saves this record, so
+ * that the choice survives a restart.
  *
- * <p>The most recent explicit setting wins. An option of {@code init} or {@code join} overrides the
- * builder's setting, and a builder setting that has changed since then overrides that option. An
- * address that the node has chosen automatically is kept for as long as the host has it.
+ * <p>An address can be set on the node's builder, or as an option of {@code init} or {@code join}.
+ * The most recent setting wins. An option overrides the builder's setting, but a later change of
+ * the builder's setting overrides the option. An address that the node has chosen automatically is
+ * kept for as long as the host has it.
  *
  * @param inUse the concrete addresses that the node uses, as derived from {@code named}
  * @param named the addresses or interface names that the user has specified
@@ -187,7 +188,8 @@ public record AddressSelection(
     if (!ofLink.isEmpty()) {
       return last != null && ofLink.contains(last) ? last : ofLink.get(0);
     } else if (running && last != null) {
-      // Keeps the last address, because the interface may be waiting for its new address.
+      // Keeps the previous address. The interface has no address at the moment, but may be about to
+      // get a new one.
       return last;
     } else if (host.links().contains(name)) {
       throw new UnavailableException("interface " + name + " has no IPv4 address");
@@ -206,7 +208,8 @@ public record AddressSelection(
     if (!ofLink.isEmpty()) {
       return ofLink.get(0);
     } else if (last != null && (running || usable.isEmpty())) {
-      // Do not switch to another interface, because the previous interface may come back.
+      // Keeps the previous address although the host no longer has it. Its interface may come back,
+      // so the node does not switch to another interface.
       return last;
     } else if (usable.size() <= 1) {
       return usable.isEmpty() ? LOOPBACK : usable.get(0);

@@ -70,9 +70,11 @@ record ManagerBackend(
   }
 
   /**
-   * Returns whether the node states in this manager's replica are confirmed by a current leader. A
-   * follower knows that its replica is stale if the replica lists this node as ready while the
-   * node's agent has no session.
+   * Returns whether the swarm has an established leader, so that the node statuses in this
+   * manager's copy of the state can be trusted.
+   *
+   * <p>A follower checks its own node's status. If its copy lists the node as ready although the
+   * node's agent has no session with a leader, the copy is stale and the result is false.
    */
   @Override
   public boolean isLed() {

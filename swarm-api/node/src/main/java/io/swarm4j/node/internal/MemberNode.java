@@ -336,8 +336,9 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Takes the connection samples from the load balancer in this process. On a manager, the
-   * manager's network also covers the data plane of the machine.
+   * Collects the connection counts of tasks from the load balancer in this process. A manager reads
+   * them through its {@code ManagerNetwork}, which includes this machine's data plane. A worker
+   * reads them from its data plane directly.
    */
   private List<Sample> takeConnections(boolean all) {
     ManagerNetwork ofManager = managerNetwork();

@@ -103,7 +103,10 @@ public final class NodeDirectory implements AutoCloseable {
       peers = Collections.unmodifiableMap(new TreeMap<>(peers));
     }
 
-    /** Creates the membership data of a node that is not a manager. */
+    /**
+     * Creates the data that a worker node saves about its swarm. A worker has no Raft address and
+     * no Raft peers.
+     */
     public Memory(String hostname, String address, List<String> managers) {
       this(hostname, address, managers, "", Map.of());
     }

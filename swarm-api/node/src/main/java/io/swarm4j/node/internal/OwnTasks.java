@@ -50,10 +50,12 @@ final class OwnTasks implements AgentListener, AutoCloseable {
   private Node self;
 
   /**
-   * Creates a view that contains only the node itself, in the state {@code UNKNOWN}.
+   * Creates a local view of the swarm that initially has no tasks and only this node. The node's
+   * state is {@code UNKNOWN}.
    *
    * @param address the address at which the node's tasks are reached
-   * @param vacated is called once the node has stopped its tasks after being removed from the swarm
+   * @param vacated a callback that runs when the node has been removed from the swarm and has
+   *     stopped all its tasks
    */
   OwnTasks(NodeId node, String address, Time time, Runnable vacated) {
     this.vacated = vacated;

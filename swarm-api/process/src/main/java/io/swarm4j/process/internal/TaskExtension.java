@@ -47,8 +47,9 @@ public interface TaskExtension extends AutoCloseable {
   }
 
   /**
-   * Acquires the task's files, right before its command is built. Until this call, the task that it
-   * replaces may still be running.
+   * Takes ownership of the files that the task will work with. This method is called right before
+   * the task's command line is built. The files cannot be taken earlier, because the task that this
+   * task replaces may still be running.
    */
   default void starting() throws IOException {}
 

@@ -44,10 +44,11 @@ final class ProgramFiles {
   private boolean closed;
 
   /**
-   * Links the working and temporary folders of a task to {@code disk}, the writable files that may
-   * outlive the task.
+   * Sets up the files of a task. The task's working and temporary folders become symbolic links
+   * into {@code disk}, unless {@code disk} already lies inside {@code folder}.
    *
    * @param folder the task's own folder, which is deleted with the task
+   * @param disk the task's writable files, which may outlive the task
    */
   ProgramFiles(TaskContext context, Path folder, SlotDisks.Disk disk, ProgramHost host)
       throws IOException {

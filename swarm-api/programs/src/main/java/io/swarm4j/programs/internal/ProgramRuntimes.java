@@ -53,8 +53,9 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private @Nullable SlotDisks disks;
 
   /**
-   * The data folder of the first node. Services with Docker Compose semantics keep their volumes
-   * there on all nodes, so that they share the volumes as on a single machine.
+   * The data folder of the first node for which a runtime was created. Services with Docker Compose
+   * semantics store their volumes in this folder, whichever node runs them. They therefore share
+   * volumes as they would on a single machine.
    */
   private @Nullable Path first;
 

@@ -213,8 +213,8 @@ final class TaskNetwork {
   }
 
   /**
-   * Returns the port of the machine that is reserved for the given port of the task, or 0 if none
-   * is reserved.
+   * Returns the real port on this machine that is reserved for a port that the task listens on, or
+   * 0 if none is reserved. Ports are mapped in this way only if all tasks share one address.
    */
   int place(int port) {
     InetSocketAddress chosen = shared == null ? null : shared.find(address(), port);

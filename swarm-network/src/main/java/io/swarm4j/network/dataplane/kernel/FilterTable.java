@@ -141,8 +141,9 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
   }
 
   /**
-   * Returns whether a built-in chain can drop packets. A chain that accepts everything needs none
-   * of the node's rules, and should not be created just for them.
+   * Returns whether a built-in iptables chain can drop packets, through its policy or its rules. If
+   * it cannot, this node does not need to add rules that accept the swarm's traffic, and should not
+   * create the chain just to hold them.
    */
   private boolean filters(String chain) {
     return strict.contains(chain) || !rules(chain).isEmpty();

@@ -64,7 +64,10 @@ final class HostCheck {
     }
   }
 
-  /** Returns a sample host table that contains every kind of entry. */
+  /**
+   * Returns a sample of the NAT table for the host's network namespace, with every kind of entry.
+   * The sample is used only to check that nftables accepts such rules.
+   */
   private static NatTable hostTable() {
     List<Target> targets = TASKS.stream().map(task -> new Target(task, 80)).toList();
     List<PublishedPort> ports = new ArrayList<>();

@@ -113,12 +113,13 @@ final class Ipsec {
   }
 
   /**
-   * Recreates the security associations that have sent half of their limit of 2^32 packets, at
-   * which they would stop sending. Key rotation normally replaces them much earlier, unless the
-   * swarm has no leader.
+   * Recreates each IPsec security association that has sent about half of its maximum of 2^32
+   * packets. An association stops sending at that maximum. Key rotation normally replaces
+   * associations much earlier, but keys are not rotated while the swarm has no leader.
    *
-   * <p>The receiver does not need to know, because it keeps no replay window. Nonces do not repeat,
-   * because Linux derives them from a new random value for each association.
+   * <p>The receiving node does not need to be notified. It keeps no replay window, so it accepts
+   * sequence numbers that start over. Nonces do not repeat although the key stays the same, because
+   * Linux derives them from a new random value for each association.
    *
    * @return the number of associations that were recreated
    */

@@ -47,8 +47,11 @@ final class IsolationPlanner {
   }
 
   /**
-   * Updates the set of router services from the given changes. Returns whether a router or a node's
-   * addresses have changed, which the tracking of overlays and services would not detect.
+   * Updates the set of router services from the given changes. A router is a service, such as a
+   * reverse proxy, that may reach the tasks of all tenants.
+   *
+   * @return whether a router or the addresses of a node have changed. The caller needs this result
+   *     because its own tracking of overlay networks and services does not detect these changes
    */
   boolean apply(List<Change> changes) {
     boolean changed = false;

@@ -86,7 +86,10 @@ public record KernelConfig(
     this(revision, overlays, published, tasksHere, tasks, keys, port, Set.of());
   }
 
-  /** Creates a configuration that uses the VXLAN port that the plane was built with. */
+  /**
+   * Creates a configuration that does not specify a VXLAN port. The kernel data plane then uses the
+   * port that was set on its builder.
+   */
   public KernelConfig(
       long revision,
       List<Overlay> overlays,

@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redirects a container's DNS queries from one address to the node's DNS server. This simple
- * redirection is sufficient if the Docker Engine forwards the container's queries to a former
- * address of the node.
+ * Redirects a container's DNS queries from the address {@code asked} to the node's DNS server at
+ * {@code server}. No route back to the Docker Engine's resolver is set up. This is sufficient if
+ * the engine already forwards the container's queries to the node, but uses an address that the
+ * node no longer has.
  */
 record Redirect(Ip asked, Ip server) implements NameDetour {
   /** The hook priority of the redirection, which runs before the Docker Engine's rules. */

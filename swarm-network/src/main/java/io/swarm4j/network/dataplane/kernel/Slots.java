@@ -19,8 +19,8 @@ final class Slots {
   static final int MAX_COUNT = 1024;
 
   /**
-   * The largest number of endpoints for which each endpoint gets exactly one slot in the nftables
-   * load-balancing map.
+   * The largest number of backends for which the nftables load-balancing map has exactly one entry
+   * per backend. With more backends, the size of the map is rounded up to a power of two.
    */
   private static final int EXACT = 16;
 

@@ -18,10 +18,11 @@ import java.util.List;
 record Stray(String task, Link interfaceOfHost, Overlay overlay) {
 
   /**
-   * Returns the misconfigured host-side interfaces of one task.
+   * Returns the host ends of a task's veth pairs that are not attached to their overlay network's
+   * bridge, or that lack hairpin mode.
    *
-   * @param own the interfaces in the task's namespace, whose addresses identify their overlay
-   *     networks
+   * @param own the interfaces in the task's network namespace. The address of each interface
+   *     determines which overlay network it belongs to
    */
   static List<Stray> find(Links host, Links own, LocalTask task, KernelConfig config) {
     List<Stray> found = new ArrayList<>();

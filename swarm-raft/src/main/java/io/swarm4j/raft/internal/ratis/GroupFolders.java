@@ -49,8 +49,9 @@ public final class GroupFolders {
   }
 
   /**
-   * Moves the directory of the group {@code own} into place, and renames the directories of all
-   * other groups so that Ratis ignores them.
+   * Makes {@code own} the only Raft group that Ratis finds in {@code directory}. The staging
+   * directory of {@code own}, if there is one, is renamed to the group's id. The directories of all
+   * other groups get a suffix, so that Ratis ignores them.
    */
   public static void tidy(Path directory, UUID own) throws IOException {
     List<Path> folders;

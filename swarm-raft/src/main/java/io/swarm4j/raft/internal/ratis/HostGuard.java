@@ -27,8 +27,9 @@ public final class HostGuard {
   private HostGuard() {}
 
   /**
-   * Installs the guard if necessary. Each call also reapplies Ratis's log level, in case the
-   * application has reconfigured its logging.
+   * Prevents Ratis from exiting the JVM or replacing the default uncaught exception handler. The
+   * first call sets this up by initializing this class. Every call also sets Ratis's log level
+   * again, in case the application has reconfigured its logging.
    */
   public static void raise() {
     QuietLoggers.set();

@@ -163,7 +163,7 @@ public final class QuorumCheck {
     }
 
     private void answered(CompletableFuture<Long> answer, long term) {
-      askNext(); // Start the next request first, because the waiting reads continue on this thread.
+      askNext(); // Do this first, because complete() runs the waiting reads on this thread.
       answer.complete(term);
     }
 

@@ -38,9 +38,9 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   private static final Duration RELEASE = Duration.ofSeconds(5);
 
   /**
-   * Reserves addresses for a standalone container on the swarm networks that it requests. If the
-   * node cannot reach a leader, nothing is reserved, and the names are treated as networks of the
-   * node's container engine.
+   * Reserves addresses on swarm networks for a container that a client creates directly on this
+   * node's container engine. If the node cannot reach a leader, nothing is reserved. The network
+   * names in the request are then treated as local networks of the engine.
    */
   Guests.Place attach(Guests.Guest guest) {
     if (!access.isCutOff()) {

@@ -3,9 +3,9 @@ package io.swarm4j.engine.internal.callers;
 import java.time.Duration;
 
 /**
- * A token bucket that limits the requests or the streamed output of one scope. Each operation has a
- * cost in time, and operations are delayed once the accumulated cost exceeds {@link #BURST}. This
- * class is thread-safe.
+ * Limits the rate of one tenant's requests or streamed output with a token bucket. The tokens are
+ * units of time: each operation is charged a duration, and the resulting debt shrinks as real time
+ * passes. Operations are delayed while the debt exceeds {@link #BURST}. This class is thread-safe.
  */
 final class RateLimiter {
   private static final Duration PER_REQUEST = Duration.ofMillis(2);

@@ -64,8 +64,8 @@ public final class EngineOnly {
                 ? "this operation is available only on the Docker Engine of the node that runs the"
                     + " container"
                 : "this node has no Docker Engine";
-    // Lookups get 404, so that a client that searches for a name continues with the next kind of
-    // object.
+    // Answers a GET request for a single object with 404. A client that looks up a name, as docker
+    // inspect does, then goes on to try the next kind of object.
     boolean looksForOne = request.method().equals("GET") && path.size() > 1;
     return new ApiException(looksForOne ? 404 : access.isTenant() ? 403 : 501, why + "; " + remedy);
   }

@@ -174,8 +174,8 @@ public final class VolumeRoutes {
   }
 
   /**
-   * Deletes the named volume on this node. If the volume is on another node, it is removed through
-   * {@link StoredVolumes#release} instead.
+   * Handles a request to remove a volume. The data of a volume on this node is deleted directly. A
+   * volume on another node is removed from the swarm's state through {@link StoredVolumes#release}.
    */
   private CompletionStage<Response> remove(Call call) {
     String name = call.variable("id");

@@ -66,8 +66,9 @@ public final class MemberLists {
   }
 
   /**
-   * Returns the default listen address of a member, which is all interfaces at the port that the
-   * entries share. If the entries have different ports, there is no default and this method throws.
+   * Returns the default listen address of a cluster member. The address covers all interfaces, and
+   * has the port that all addresses in {@code members} use. If those addresses have different
+   * ports, there is no default and this method throws.
    */
   public static HostPort listen(MemberList members) {
     List<Integer> ports = ports(members);

@@ -395,11 +395,12 @@ public final class ManagerGroup {
   }
 
   /**
-   * Uses the Raft address that a manager has reported for itself, until the suggestion expires or
-   * the state contains the same address.
+   * Temporarily overrides the Raft address of another manager with the address that it has reported
+   * for itself. The override ends after a timeout, or when the swarm's state contains the same
+   * address.
    *
-   * @return false if the suggestion was ignored, because the manager is unknown or the address is
-   *     this manager's own
+   * @return false if the address was ignored, because the other manager is unknown or the address
+   *     belongs to the local manager
    */
   synchronized boolean suggest(NodeId manager, HostPort address) {
     String id = manager.toString();

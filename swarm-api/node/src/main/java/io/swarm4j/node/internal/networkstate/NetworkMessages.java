@@ -157,8 +157,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   /**
-   * Packs the batches into one or more messages. Each message leaves the worker's checksums
-   * consistent, so the session may break between any two messages.
+   * Packs batches of network state objects into one or more messages for a worker node. After each
+   * message, the worker's checksums match the objects that it has. If the session breaks between
+   * two messages, the next session can therefore use the checksums to find what is missing.
    */
   private List<FromManager> deltas(
       boolean restart, List<Integer> cleared, List<ObjectBatch> batches) {

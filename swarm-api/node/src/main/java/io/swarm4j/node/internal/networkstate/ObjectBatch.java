@@ -166,7 +166,9 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
         int length = inflater.inflate(chunk);
         plain.write(chunk, 0, length);
         if (inflater.needsDictionary()) {
-          // zlib verifies that this is the dictionary that the leader used.
+          // Supplies the compression dictionary, which is built from objects that this worker
+          // already has. zlib fails if it differs from the dictionary that the leader compressed
+          // with.
           inflater.setDictionary(dictionary(bases));
         } else if (length == 0 && !inflater.finished()) {
           throw new DataFormatException("the compressed data is truncated");

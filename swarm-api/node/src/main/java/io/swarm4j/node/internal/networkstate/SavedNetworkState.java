@@ -176,8 +176,9 @@ public final class SavedNetworkState implements AutoCloseable {
       timer = loop.schedule(IDLE_PERIOD, this::end);
       watch = state.feed().follow(from.revision(), loop, this);
       if (state.view() != from) {
-        // Ends the wait now, because the state has already changed. If the state was replaced as a
-        // whole, it may have the same revision, so the change feed would not report it.
+        // Stops waiting, because the state changed before the listener was registered. The change
+        // feed alone is not enough: a state that was replaced as a whole may keep its revision, and
+        // the feed then reports nothing.
         end();
       }
     }

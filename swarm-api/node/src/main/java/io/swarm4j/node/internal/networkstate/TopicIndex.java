@@ -30,8 +30,8 @@ final class TopicIndex<T> {
   }
 
   /**
-   * Returns the topics (subscription keys, usually network ids) under which at least one item is
-   * indexed.
+   * Returns the topics under which at least one item is indexed. A topic is a key to which worker
+   * nodes subscribe in order to receive objects, and is usually the id of a network.
    */
   Set<NetworkId> topics() {
     return byTopic.keySet();

@@ -29,8 +29,8 @@ public final class AutolockReconciler {
   private static final int LAST_SECONDS = 5;
 
   /**
-   * Encrypts the manager's keys on disk with an unlock key, or removes that encryption if the key
-   * is null. The returned stage says whether any file was changed.
+   * Encrypts the manager's key files with an unlock key, or removes that encryption if the unlock
+   * key is null. The stage that {@code lock} returns completes with true if any file was changed.
    */
   public interface Disk {
     CompletionStage<Boolean> lock(@Nullable UnlockKey key);

@@ -107,8 +107,9 @@ public final class ClusterSecret {
    * secrets.
    */
   public static Optional<String> warning(String secret) {
-    // One in 64 random Base64 secrets begins with a slash. Capital letters distinguish such a
-    // secret from a path.
+    // Decides whether the secret looks like a path. A leading slash is not enough, because one in
+    // 64 random Base64 secrets begins with one. Text that has only letters, digits and slashes,
+    // including a capital letter, counts as a path only if the file exists.
     boolean path =
         FILE.matcher(secret).matches()
             && !(secret.matches("[A-Za-z0-9/]*[A-Z][A-Za-z0-9/]*") && !new File(secret).exists());

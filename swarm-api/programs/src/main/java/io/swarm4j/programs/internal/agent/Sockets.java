@@ -59,9 +59,10 @@ public final class Sockets {
         throw taken;
       }
       Natives.bind(fd, ipv6, exclusive, Addresses.BOUND, 0);
-      // If no other process took the port, the program is binding one port on two addresses, such
-      // as 127.0.0.1 and ::1. The first socket receives all traffic, and this one only appears to
-      // have the port.
+      // Handles a program that binds the same port on two addresses, such as 127.0.0.1 and ::1.
+      // Both map to one real address, where the first socket already has the port and receives all
+      // traffic. This second socket has been bound to a free port instead, but reports the
+      // requested port to the program.
       if (!lost) {
         shownPorts(fd).put(Natives.localPort(fd), port);
         return;
