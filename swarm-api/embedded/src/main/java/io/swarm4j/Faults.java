@@ -39,14 +39,15 @@ import java.util.List;
  */
 public interface Faults {
   /**
-   * The name for clients outside of the swarm, such as an application in the test's JVM. It stands
-   * for all connections to published ports that no task has opened, whichever node they enter by:
+   * The name that stands for all clients outside the swarm, such as an application in the test's
+   * JVM. It matches every connection to a published port on any node, unless a task has opened the
+   * connection.
    *
    * <pre>{@code
    * try (var cut = faults.between(Faults.APPLICATION, "postgres").partition()) { ... }
    * }</pre>
    *
-   * <p>A fault between the application and a side that publishes no port is refused.
+   * <p>The other side of the fault must publish a port. Otherwise the fault is refused.
    *
    * @since 0.5.0
    */

@@ -44,9 +44,11 @@ public interface SwarmVolumes {
   Account explain(String volume);
 
   /**
-   * Removes the swarm's record of a volume, so that its slots can start on any node with an empty
-   * volume. This also frees the tasks that are waiting for the volume's node. The data stays on the
-   * node; use {@link #delete} to delete it as well.
+   * Makes the swarm forget a volume and the node that stores it. The replicas that used the volume
+   * can then start on any node with an empty volume. Tasks that are waiting for the volume's node
+   * stop waiting.
+   *
+   * <p>The data stays on the node. Use {@link #delete} to delete the data as well.
    *
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @throws io.swarm4j.model.NotFoundException if there is no such volume

@@ -90,10 +90,12 @@ final class AgentShutdown {
   }
 
   /**
-   * Shuts down a node that holds a lease for fenced tasks, which must never overlap with their
-   * replacements. The session stays open until the tasks have stopped, because the replacements
-   * must wait for that however long the grace period is. If the lease expires in the meantime, the
-   * grace period is cut short.
+   * Shuts down a node that may run fenced tasks. The replacement of a fenced task must not start
+   * until the task has stopped, however long its stop grace period is. The node therefore stays
+   * connected to the leader until its tasks have stopped.
+   *
+   * <p>The node may run fenced tasks only while its lease from the leader is valid. If the lease
+   * expires during the shutdown, the grace period is cut short.
    */
   private void handOver(Duration limit, CompletableFuture<Void> done) {
     connection.announceClosing();

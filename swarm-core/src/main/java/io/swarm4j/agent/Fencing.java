@@ -112,12 +112,16 @@ final class Fencing {
   }
 
   /**
-   * Returns whether a prepared task may start now. A fenced task, which must never overlap with its
-   * replacement, may start only while the node's lease from the leader is valid, and then gets its
-   * own lease. Otherwise the task waits for {@link #resume}.
+   * Returns whether a prepared task may start now. Only fenced tasks can be delayed. They must
+   * never run at the same time as their replacements, so they may start only while the node's lease
+   * from the leader is valid.
    *
-   * @param current whether the open session has delivered its assignments. An assignment from an
-   *     earlier session may be outdated
+   * <p>A fenced task that may start gets its own lease. A fenced task that may not start waits for
+   * {@link #resume}.
+   *
+   * @param current whether the leader has sent the node's task assignments over the current
+   *     connection. If not, a fenced task waits, because an assignment from an earlier connection
+   *     may be outdated
    */
   boolean admit(TaskRun run, boolean current) {
     if (!run.isFenced()) {

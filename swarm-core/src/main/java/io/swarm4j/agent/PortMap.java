@@ -61,8 +61,8 @@ public final class PortMap {
    */
   public void opened(Collection<Ip> addresses, int port, int machinePort) {
     boolean changed = false;
-    // Holds the lock, because a concurrent reservation could otherwise overwrite the mapping of the
-    // open port.
+    // Synchronizes with reserve(), which could otherwise overwrite the port that the task has
+    // opened with a newly chosen one.
     synchronized (this) {
       for (Ip address : addresses) {
         Integer before = ofTasks.put(new Place(address, port), machinePort);
@@ -84,8 +84,8 @@ public final class PortMap {
   }
 
   /**
-   * Chooses a free port on this machine to back {@code port} on each of {@code addresses}. The port
-   * is recorded but not kept open, so that a program or a service's load balancer can bind it
+   * Maps {@code port} on each of the given swarm addresses to a free port of 127.0.0.1. This method
+   * does not keep the free port open, so that a program or a service's load balancer can bind it
    * later.
    *
    * @return the chosen socket address, or the existing one if the port is already mapped

@@ -38,9 +38,12 @@ public final class TaskAddresses {
   }
 
   /**
-   * Returns the address to put in the task's status for load balancers. This is the task's first
-   * address if that is routable, as in a swarm that also runs containers. Returns null for a
-   * loopback address, which load balancers find without the status.
+   * Returns the address that the task's status should report, so that load balancers can reach the
+   * task. This is the task's first address, unless that is a loopback address. A task has a
+   * routable address, for example, in a swarm that also runs containers.
+   *
+   * <p>Returns null for a loopback address, because load balancers do not need the status to find
+   * such a task.
    */
   public static @Nullable Ip routed(TaskContext context) {
     InetAddress first = first(context);

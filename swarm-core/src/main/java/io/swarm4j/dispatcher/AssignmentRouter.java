@@ -130,8 +130,9 @@ final class AssignmentRouter {
   }
 
   /**
-   * Builds the assignment of a task. All assignments must be built here, so that {@link Leases} can
-   * decide whether the session may run a task that requires a lease.
+   * Builds the message that gives a node everything it needs to run a task. All such messages must
+   * be built here. Some tasks may run only under a lease, and this method lets {@link Leases}
+   * decide whether the node's session gets such a task.
    */
   private Assignment assignment(Session session, View view, Task task) {
     return AssignmentSource.of(

@@ -96,8 +96,8 @@ final class AssignmentSource {
   }
 
   /**
-   * Returns the secret and config files of a task. For a task that has already started, returns
-   * only the files that can be updated while the task runs.
+   * Returns the secret and config files that the leader sends to a task's node. Once the task has
+   * started, the result omits the files that cannot be updated in a running task.
    */
   private static List<TaskFile> files(View view, Task task, ContainerSpec container) {
     if (!task.isDesiredAlive()

@@ -28,27 +28,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks on the leader which session holds each fenced task, and until when. A fenced task is a
- * task that must have stopped before its replacement starts. Its node runs it only while heartbeats
- * renew its lease.
+ * Tracks on the leader which node process may run each fenced task, and until when. A fenced task
+ * is a task that must have stopped before its replacement starts. Its node runs it only under a
+ * lease, which is a time-limited permission that heartbeats renew.
  *
- * <p>A fenced task is given to one session. Another session can take it over only by showing that
- * its process already has the task. All other sessions see the task as terminated, so they can
- * neither start it nor report its exit. The stored task therefore terminates in only two ways: its
- * own process reports that, or its lease expires here. Changes of the node's record have no effect
- * on this.
+ * <p>A session is the connection of one node process to the leader. Each fenced task is given to
+ * one session. Another session can take the task over only by showing that its process already has
+ * the task. All other sessions are told that the task has terminated, so they can neither start it
+ * nor report its exit.
  *
- * <p>A node measures a lease from the moment when it sent a heartbeat, and the leader from the
- * later moment when it received that heartbeat. The leader deducts the time since a majority last
- * confirmed its leadership, so no lease of a deposed leader begins after the next election. A new
- * leader measures all leases from the start of its own term. Both sides use monotonic clocks, which
- * need not agree.
+ * <p>The stored task therefore terminates in only two ways. Either the process that has the task
+ * reports its end, or the lease expires on the leader. Changes to the stored node object have no
+ * effect on this.
+ *
+ * <p>A lease must expire on the node before it expires on the leader. The node therefore measures
+ * the lease from the moment when it sent a heartbeat. The leader measures it from the later moment
+ * when it received that heartbeat. Both sides use monotonic clocks, which need not agree.
+ *
+ * <p>A leader may have been replaced without knowing it. It therefore shortens each lease that it
+ * grants by the time since a majority last confirmed its leadership. In effect, no lease from a
+ * replaced leader begins after the next election. A new leader measures all leases from the start
+ * of its own term.
  *
  * <p>A closed connection never ends a lease, even though this makes failover slower. A proxy, a
  * firewall or a failed handshake can close the connection while the process behind it keeps
  * running.
  *
- * <p>This class is confined to the manager's loop.
+ * <p>This class is confined to the manager's event loop.
  */
 final class Leases {
   private static final String EXPIRED = "the lease of its node has expired";

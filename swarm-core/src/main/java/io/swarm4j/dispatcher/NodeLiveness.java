@@ -128,8 +128,8 @@ final class NodeLiveness {
 
   /**
    * Marks a node that is shutting down as disconnected, so that it receives no new tasks. The
-   * session stays open, so the node keeps its lease (its time-limited permission to run tasks)
-   * until its tasks have stopped.
+   * node's connection to the leader stays open until its tasks have stopped. The node thus keeps
+   * its lease, which is its time-limited permission to run them.
    */
   private void markClosing(Transaction tx, Session session) {
     Node node = tx.node(session.node);

@@ -11,10 +11,14 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Transaction;
 
 /**
- * Marks the tasks of a node as orphaned when the node is not expected to report their status again.
- * This frees their slots, although the tasks may still be running. Fenced tasks, which must never
- * overlap with their replacements, are therefore orphaned only by force. This class is stateless,
- * and writes only to the caller's transaction.
+ * Moves the tasks of a node to the final state {@code ORPHANED} when the node is not expected to
+ * report their status again. The swarm can then replace the tasks, although they may still be
+ * running.
+ *
+ * <p>A fenced task is a task that must never run at the same time as its replacement. Such a task
+ * is orphaned here only if the caller forces it.
+ *
+ * <p>This class is stateless, and writes only to the caller's transaction.
  */
 public final class Orphans {
   private Orphans() {}

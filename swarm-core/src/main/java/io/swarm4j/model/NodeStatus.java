@@ -20,12 +20,14 @@ public record NodeStatus(NodeState state, String message, String address, Instan
   private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 
   /**
-   * {@return whether the node is down and has been silent for longer than its lease} The lease is
-   * the node's time-limited permission to run fenced tasks, which must never overlap with their
-   * replacements. This applies only to swarms that set {@link ClusterSpec#failover()}.
+   * {@return whether the node is down because its lease has expired} The lease is a time-limited
+   * permission to run fenced tasks, and the node's heartbeats renew it. A fenced task must never
+   * run at the same time as its replacement. This method applies only to swarms that set {@link
+   * ClusterSpec#failover()}.
    *
-   * <p>The start of a replacement task does not depend on this flag. Instead, a fenced task whose
-   * lease has expired is marked as {@link TaskState#ORPHANED}.
+   * <p>The swarm does not use this method to decide when a replacement may start. It tracks that
+   * for each fenced task, and marks the task as {@link TaskState#ORPHANED} when its lease has
+   * expired.
    */
   public boolean isLeaseExpired() {
     return state == NodeState.DOWN && message.equals(LEASE_EXPIRED);

@@ -61,10 +61,11 @@ final class PlacementConflicts {
   }
 
   /**
-   * Records a fault for each required rule about the service's own tasks that its mode or replica
-   * count makes impossible to satisfy.
+   * Reports the required placement rules that a service's own tasks can never satisfy, given the
+   * service's mode and replica count. An example is a global service whose tasks must run near each
+   * other.
    *
-   * @param check the check that collects the faults
+   * @param check the check that collects the errors
    * @param service the name of the service
    * @param mode the mode of the service
    * @param placement the placement rules of the service

@@ -127,8 +127,9 @@ public final class Template {
     private long output;
 
     /**
-     * Creates the budget for expanding a task's templates on its node, which is five times {@link
-     * #WORK} and {@link #OUTPUT}.
+     * Creates the budget that a node uses when it expands a task's templates. Its limits are five
+     * times {@link #WORK} and five times {@link #OUTPUT}, which are the limits for validating a new
+     * spec.
      */
     public Budget() {
       this((long) HEADROOM * WORK, (long) HEADROOM * OUTPUT);
@@ -155,8 +156,8 @@ public final class Template {
     }
 
     /**
-     * {@return whether the work or the output has exceeded its limit, which makes an expansion
-     * fail}
+     * {@return whether this budget is used up} That is the case once template expansion has
+     * processed or produced more characters than the budget allows. The expansion then fails.
      */
     public boolean isExhausted() {
       return work > mostWork || output > mostOutput;

@@ -252,8 +252,8 @@ final class TemplateRun {
         TemplateFunctions.string(TemplateFunctions.count(name, arguments, 1, 1).get(0));
     String found = values.call(new Template.Call(name, argument));
     if (found == null && !name.equals("env")) {
-      // The error quotes the action's source instead of the argument, because the argument may be
-      // the content of a secret.
+      // Omits the function's argument from the error, because the argument may be the content of a
+      // secret. The error quotes the template's source text instead.
       throw new Mistake(Fault.Code.UNKNOWN_REFERENCE, OF_SERVICE);
     }
     return Objects.requireNonNullElse(found, "");

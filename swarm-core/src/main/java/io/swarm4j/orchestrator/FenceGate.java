@@ -25,8 +25,9 @@ final class FenceGate {
   private FenceGate() {}
 
   /**
-   * Checks whether a task must never overlap with its replacement (is fenced) and may still be
-   * running, regardless of the state of its node.
+   * Checks whether a task is fenced and may still be running. A fenced task must never run at the
+   * same time as its replacement. A task may still be running if it has a node and has not
+   * terminated, even if that node is down.
    */
   static boolean mayHold(State state, Task task) {
     return task.holdsNode() && state.specOf(task).isFenced();

@@ -124,11 +124,12 @@ final class ReleaseJobs {
   }
 
   /**
-   * Records which of the jobs that must precede a service's update have completed, and starts the
-   * next job if necessary.
+   * Makes progress on the jobs that must complete before a service is updated. The jobs run one
+   * after another. This method records which of them have completed, and starts the next job if
+   * necessary.
    *
-   * @param mayStart false if no run may be started yet, because the specs of the jobs may be about
-   *     to change
+   * @param mayStart whether a job may be started now. It is false while the deployment of the
+   *     service's stack may still change the specs of the jobs
    */
   static Progress advance(Transaction tx, Service service, Hold hold, boolean mayStart) {
     Map<String, Integer> first = new LinkedHashMap<>(hold.firstRuns());

@@ -85,8 +85,9 @@ final class ReplicatedServices {
   }
 
   /**
-   * Ensures that each canary slot has a task, for a service of any mode. Returns false if the
-   * transaction became full before all work was done.
+   * Creates the missing canary tasks of a service of any mode, and repairs the existing ones.
+   * Canaries are extra tasks that try out a new spec before an update replaces the old tasks.
+   * Returns false if the transaction became full before all canaries were handled.
    */
   boolean fillCanaries(Transaction tx, Service service) {
     for (int number : service.hold() == null ? List.<Integer>of() : service.canarySlots()) {

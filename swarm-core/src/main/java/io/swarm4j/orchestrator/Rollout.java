@@ -256,8 +256,9 @@ final class Rollout {
   }
 
   /**
-   * Checks whether the roll-out may complete. This requires that a task of the new spec has run,
-   * unless the service has no such task that could run.
+   * Checks whether the new spec has been tested enough for the roll-out to complete. Returns true
+   * once a task with the new spec has run. Also returns true if there is nothing to wait for,
+   * because no task with the new spec should be running or has terminated on its own.
    */
   private boolean isProven(Transaction tx, Service present) {
     ran = ran || RolloutProof.hasAnyRun(tx, present);
@@ -290,8 +291,9 @@ final class Rollout {
   }
 
   /**
-   * Checks whether a slot that was skipped for lack of a suitable node could become schedulable
-   * when other tasks are placed. That is possible if the service has affinity or topology rules.
+   * Checks whether this roll-out should retry its skipped replicas when other tasks are placed. A
+   * replica is skipped if no node is suitable for its new task. Placing other tasks can make a node
+   * suitable if the service has affinity or topology rules.
    */
   boolean seeksNeighbors() {
     return !withoutPlace.isEmpty() && spec.task().placement().hasRules();

@@ -86,8 +86,9 @@ final class StandIns {
   }
 
   /**
-   * Checks whether a task should be running and is reachable. A task that terminated while it was
-   * waiting to start also counts, because it will be replaced when its restart delay has passed.
+   * Checks whether a task occupies its replica slot, which means that it should be running and its
+   * node is reachable. A task that terminated while it was waiting to start also occupies its slot.
+   * Such a task will be replaced when its restart delay has passed.
    */
   private static boolean isAtWork(Task task) {
     return task.isDesiredAlive()

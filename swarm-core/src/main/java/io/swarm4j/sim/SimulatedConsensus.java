@@ -492,8 +492,9 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Notifies a deposed leader that it has lost leadership. This takes one network delay if the new
-   * leader can reach it, and otherwise as long as detecting a failure.
+   * Schedules the moment at which a replaced leader learns that it no longer leads. If the new
+   * leader can reach the old leader, the delay is the network latency between them. Otherwise the
+   * delay is the time that a manager needs to detect a failure.
    */
   private void notice(SimulatedLog old) {
     Duration patience =

@@ -54,9 +54,10 @@ final class Supervision {
   }
 
   /**
-   * Resets the state of the invariant checks after a backup was restored, because a restore
-   * discards changes on purpose. Only the checks that fenced tasks never overlap keep what they
-   * have observed so far.
+   * Restarts the simulation's invariant checks after a backup was restored. A restore discards
+   * changes on purpose, which the checks would otherwise report as violations. The checks that a
+   * fenced task never runs together with its replacement are not restarted, and keep their earlier
+   * observations.
    */
   void restored(View state) {
     newest = state.revision();

@@ -89,8 +89,9 @@ record Vacancies(State state, Service service) {
   }
 
   /**
-   * Returns whether a task on the node is waiting for another task to stop and free its resources.
-   * Those resources may appear free although they are already promised to the waiting task.
+   * Returns whether a task on the node is waiting for the resources of another task that must stop
+   * first. Those resources may appear to be free, although they are already reserved for the
+   * waiting task.
    */
   private boolean changesHands(NodeId node) {
     return state.tasksOn(node).stream()

@@ -63,8 +63,9 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Initializes the state with the objects that the node saved before it restarted. Does nothing if
-   * a state has already been received or a local store is followed.
+   * Initializes this copy of the swarm's state with the objects that the node saved before it
+   * restarted. Does nothing if a manager has already sent a state. Also does nothing if this node
+   * is a manager and the copy mirrors the node's own store.
    *
    * @return whether the objects were used
    */

@@ -45,10 +45,12 @@ public interface Log extends AutoCloseable {
   int fullEntrySize(State head);
 
   /**
-   * Returns how long ago a majority last confirmed this manager as the leader. The time is measured
-   * from when the acknowledged message was sent, so no newer leader can have been elected before
-   * then. Returns zero if the leader of this log cannot be replaced without noticing. Does not
-   * block.
+   * Returns the time since a majority of the managers last confirmed this manager as the leader.
+   * The time starts when this manager sent the message that the majority acknowledged. No newer
+   * leader can have been elected before that moment.
+   *
+   * <p>Returns zero if this log's leader can never be replaced without knowing it. This method does
+   * not block.
    */
   default Duration unconfirmedFor() {
     return Duration.ZERO;

@@ -9,17 +9,18 @@ import java.util.List;
 /**
  * A transaction as it is recorded in the log, with the new value of each changed object.
  *
- * @param term the leader's term; every replica rejects an entry whose term is older than the newest
+ * @param term the leader's term. Every replica rejects an entry whose term is older than the newest
  *     term that it has seen
- * @param revision the revision that the entry produces; the entry applies only to a state of the
- *     preceding revision
+ * @param revision the revision of the state after this entry. The entry can be applied only to a
+ *     state with the preceding revision
  * @param at the time at which the leader created the transaction
  * @param puts the objects that were created or replaced, in their stored form
  * @param deletes the ids of the deleted objects
- * @param requests the numbers of the forwarded requests that the entry contains; the forwarding
- *     manager learns from them that its request was applied, even if the response is lost
- * @param authors the requesters of the changes; empty for changes that the orchestrator made
- *     automatically, and in entries of version 0.1.0
+ * @param requests the numbers of the requests that other managers forwarded to the leader and that
+ *     this entry applies. A manager that finds its number here knows that its request was applied,
+ *     even if the leader's response is lost
+ * @param authors the users or clients that requested the changes. The list is empty for changes
+ *     that the orchestrator made automatically, and in entries that version 0.1.0 wrote
  */
 @Internal
 public record LogEntry(

@@ -334,8 +334,9 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   /**
-   * Records that this transaction contains the writes of the request with the given number, which
-   * another manager forwarded.
+   * Records that this transaction applies a request that another manager has forwarded to the
+   * leader. The request's number is stored in the log entry, so that the forwarding manager can see
+   * that its request was applied.
    */
   public void carries(long request) {
     requests.add(request);

@@ -156,9 +156,10 @@ public final class View extends StateReader implements State {
   }
 
   /**
-   * Returns whether both views are confined to the same scope, and no network, secret or config was
-   * written between them. If so, the references in a service spec resolve to the same ids in both
-   * views. Takes constant time.
+   * Checks in constant time whether the networks, secrets and configs that a service spec names
+   * resolve to the same ids in both views. Returns true if two conditions hold. Both views must be
+   * restricted to the same tenant scope. No network, secret or config may have been written between
+   * the revisions of the two views.
    */
   public boolean sharesReferencesWith(View other) {
     return rule.hidesAs(other.rule) && tables.objects().shares(REFERENCES, other.tables.objects());

@@ -130,7 +130,10 @@ final class LogFeed {
     return cuts;
   }
 
-  /** Records that the current stream has ended. The feed may be reopened later. */
+  /**
+   * Records that the stream that delivers this task's log from its node has ended. A new stream may
+   * be opened later.
+   */
   void cutOff() {
     cuts++;
     open = false;

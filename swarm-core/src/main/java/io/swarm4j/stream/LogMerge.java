@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges the lines of several logs in timestamp order.
  *
- * <p>A line is released when no earlier line can arrive, which is the case when every other log has
- * a later line buffered or has ended. A followed log that has delivered its backlog may stay silent
- * indefinitely. A line therefore waits for such a log for at most {@link #WINDOW} after its own
- * arrival. This class is not thread-safe.
+ * <p>A line is emitted once no earlier line can arrive. That is the case when every other log has
+ * ended or has a later line in its buffer.
+ *
+ * <p>In follow mode, a log that has delivered all its existing lines may send nothing for a long
+ * time. A line waits for such a log for at most {@link #WINDOW} after the line has arrived. This
+ * class is not thread-safe.
  *
  * @param <T> the type of the object that identifies each log
  */

@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements one subscription to the logs of several tasks. It opens the log of each matching task,
- * including tasks that start later if the query follows, and delivers their lines in timestamp
- * order.
+ * and delivers the lines in timestamp order. In follow mode, as in {@code docker logs --follow}, it
+ * also opens the logs of tasks that start later.
  *
- * <p>The subscription owns a {@link LogFeed} for each task, the {@link LogMerge} that orders their
- * lines, the receiver's outstanding demand, and the gaps found so far. All state is confined to one
- * loop, on which the receiver is also called.
+ * <p>The subscription owns a {@link LogFeed} for each task, and the {@link LogMerge} that orders
+ * their lines. It also tracks how much more output the receiver has requested, and where lines are
+ * missing. All state is confined to one event loop, on which the receiver is also called.
  *
- * <p>Ordering requires waiting for every log, so one silent node could stall all output. The
- * subscription prefers progress to completeness. After a timeout it continues without a silent log,
- * and reports a gap unless the log is being followed.
+ * <p>Ordering the lines requires waiting for every log, so one unresponsive node could stall all
+ * output. The subscription therefore continues without a log that has sent nothing within a
+ * timeout. It reports the missing lines to the receiver, except in follow mode.
  */
 final class LogReading implements LogSubscription {
   /**
-   * How long a query that does not follow waits for a silent log before it reports that log as
-   * missing.
+   * How long to wait for a task's log that sends nothing, before that log is reported as missing.
+   * This timeout does not apply in follow mode, in which the query keeps waiting for new lines.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -90,8 +90,8 @@ final class RatisSettings {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
     RaftServerConfigKeys.setStagingTimeout(properties, of(MAX_SILENCE_OF_A_NEWCOMER));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // Lets a leader that was paused, for example by garbage collection, continue unless it has been
-    // replaced.
+    // Keeps Ratis from making the leader step down after a JVM pause of up to MAX_STANDSTILL, for
+    // example for garbage collection. The leader continues unless another one has been elected.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_STANDSTILL));
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_STANDSTILL));
     // A long pause of the whole JVM, as on a suspended laptop, must not close the server

@@ -42,9 +42,11 @@ final class AffinityGroup {
   }
 
   /**
-   * Checks whether the mutual affinities of this group of services allow a task on a node. The node
-   * must be near the existing tasks of these services, if there are any. There must also be room
-   * nearby for the services that have no task yet.
+   * Checks whether a task may be placed on a node, given that all services of this group must run
+   * near each other. If the services already have tasks, the node must be near one of those tasks.
+   * There must also be room near the node for each service that has no task yet.
+   *
+   * @param slot the index of the node in the {@link NodeTable}
    */
   boolean isOpen(int slot) {
     boolean isHere = own.around(slot) > 0;

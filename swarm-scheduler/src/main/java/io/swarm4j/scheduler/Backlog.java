@@ -80,11 +80,12 @@ final class Backlog implements ClusterModel.Listener {
   private @Nullable ClusterModel model;
 
   /**
-   * A task with affinity or topology rules that did not fit on its preassigned node.
+   * A task that is waiting for a retry, because the node that it was created for has rejected it.
+   * The task has affinity or topology rules, so a change on another node may make it fit.
    *
-   * @param situation the fingerprint of the relevant tasks, nodes and rules ({@link
-   *     ClusterModel#situationOf}) at the time of the rejection
-   * @param ticket a sequence number that preserves the order of the rejections
+   * @param situation the value of {@link ClusterModel#situationOf} at the time of the rejection.
+   *     The task is retried when this fingerprint of the relevant tasks, nodes and rules changes
+   * @param ticket a sequence number, so that tasks are retried in the order of their rejection
    */
   private record Held(TaskId task, long situation, long ticket) {}
 

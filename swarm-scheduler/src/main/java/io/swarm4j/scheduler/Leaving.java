@@ -50,8 +50,9 @@ final class Leaving {
   }
 
   /**
-   * Returns the tasks whose resources {@code next} can reuse, because it starts only after they
-   * have stopped.
+   * Returns the tasks that {@code next} replaces, if {@code next} waits for them to stop before it
+   * starts. The scheduler can then give their resources to {@code next}. Otherwise returns an empty
+   * list.
    */
   static List<Task> room(Task next, State state) {
     Takeover takeover = next.takeover();

@@ -59,7 +59,10 @@ final class Levels {
     }
   }
 
-  /** Returns the number of distinct task counts among the nodes. */
+  /**
+   * Returns the number of levels that contain a node. A level groups the nodes that have the same
+   * number of tasks.
+   */
   int used() {
     return used;
   }

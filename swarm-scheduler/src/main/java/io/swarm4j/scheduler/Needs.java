@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requirements that tasks place on a node, independent of the node's load. Services with equal
- * requirements share one cached set of matching nodes.
+ * The requirements that a service's tasks place on a node, regardless of the node's load. The
+ * scheduler caches the set of matching nodes, and services with equal requirements share one set.
  *
  * @param constraints the placement constraints, all of which must hold
  * @param platforms the supported platforms, one of which must match; empty for any platform
@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param networkDrivers the drivers of the tasks' networks
  * @param volumeDrivers the drivers of the tasks' volumes
  * @param logDriver the log driver, or an empty string if no particular driver is needed
- * @param owner a key that prevents sharing with other services if custom filters apply, because
- *     those can inspect the whole spec; null otherwise
+ * @param owner null unless custom node filters apply. Custom filters can inspect the whole spec, so
+ *     their results must not be shared. This key then makes the record unequal to the records of
+ *     other services
  */
 record Needs(
     List<Constraint> constraints,

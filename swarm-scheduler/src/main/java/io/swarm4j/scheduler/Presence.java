@@ -114,8 +114,11 @@ final class Presence {
   }
 
   /**
-   * Returns the values of the node attribute that occur on the given nodes. The result is a bit set
-   * of value numbers, and {@code positions} is a bit set of node positions.
+   * Returns the values that the node attribute has on the given nodes, for example the zones that
+   * contain these nodes. Each distinct value has a number, and the result is a bit set of these
+   * numbers.
+   *
+   * @param positions the nodes, as a bit set of their positions in the {@link NodeTable}
    */
   long[] valuesOf(long[] positions) {
     long[] found = new long[Bits.words(Math.max(1, counts.length))];

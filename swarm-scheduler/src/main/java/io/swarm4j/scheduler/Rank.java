@@ -1,9 +1,16 @@
 package io.swarm4j.scheduler;
 
 /**
- * Packs the sort key of the spread strategy into one {@code long}, where a lower value is better.
- * In order of significance, the key consists of a node's recent failures if there are many, its
- * tasks of the service, its total tasks, and its pseudo-random position.
+ * Packs the criteria by which the scheduler compares nodes into one {@code long}. When it spreads
+ * tasks, the scheduler prefers the node with the lowest value. The criteria are, from most to least
+ * significant:
+ *
+ * <ol>
+ *   <li>The number of recent task failures on the node, which counts only if it is high.
+ *   <li>The number of tasks of the service on the node.
+ *   <li>The total number of tasks on the node.
+ *   <li>The node's position in a pseudo-random order, which breaks ties.
+ * </ol>
  */
 final class Rank {
   /**

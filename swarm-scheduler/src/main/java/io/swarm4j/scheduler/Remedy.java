@@ -15,7 +15,8 @@ public record Remedy(Subject subject, String text) {
     /** The remedy changes a label or the availability of a node. */
     NODE,
     /**
-     * The remedy changes the swarm itself, for example by adding a node or running another service.
+     * The fix requires a change to the rest of the swarm, such as adding a node or running another
+     * service.
      */
     SWARM
   }

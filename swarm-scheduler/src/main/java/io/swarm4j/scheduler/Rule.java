@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Rule {
   /**
-   * The weight of the soft rule that draws a task towards another service whose required affinity
-   * to the task's service is currently violated. It is higher than any weight that users can set.
+   * The weight of the preference that repairs a violated affinity. Suppose that service A must run
+   * near service B, but a task of A has no task of B nearby. The scheduler then prefers to place
+   * the next task of B near that task of A. This weight is higher than any weight that users can
+   * set.
    */
   static final int URGENT = 1000;
 
@@ -240,8 +242,9 @@ abstract class Rule {
   }
 
   /**
-   * A topology rule, which limits the number or the skew of tasks for each value of a node
-   * attribute.
+   * A placement rule that spreads a service's tasks over groups of nodes, such as zones. Each group
+   * consists of the nodes with the same value of an attribute. The rule limits the number of tasks
+   * in a group, or the difference between the task counts of the groups.
    */
   static final class Limit extends Rule {
     private final TopologyLimit limit;

@@ -8,12 +8,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All placement rules that apply to one task group. They come from the group's own spec, and from
- * the rules of other services that refer to it.
+ * All placement rules that apply to the tasks with one service and spec version. The rules come
+ * from the spec of these tasks, and from other services whose rules refer to this service.
  *
- * <p>A rule is <em>node-local</em> if placing a task changes its result only for that task's node.
- * It is <em>shared</em> if the result can also change for the nodes with the same attribute value,
- * or for all nodes.
+ * <p>Placing a task can change the nodes that satisfy a rule. For a <em>node-local</em> rule, this
+ * affects only the node that receives the task. For a <em>shared</em> rule, it can also affect all
+ * nodes, or the nodes with the same value of an attribute such as the zone.
  */
 final class Rules {
   /**

@@ -38,8 +38,9 @@ final class ScopeUsage {
   private final List<Account> accounts = new ArrayList<>();
 
   /**
-   * Whether any task that counts towards the quota is stopping, or uses the extra quota that is
-   * available during updates.
+   * Whether a replacement of tasks is in progress in this scope. This is true if a task that counts
+   * towards the quota is stopping. It is also true if a task uses the additional quota that a scope
+   * gets during updates.
    */
   private boolean isChanging;
 

@@ -226,8 +226,8 @@ record ContainerPlan(
   private List<String> dropped() {
     List<String> names = new ArrayList<>(spec().privileges().capabilitiesDrop());
     if (context.scope() != null) {
-      // Drops NET_RAW. The container engine still grants the capability if the spec adds it
-      // explicitly.
+      // Drops NET_RAW by default only. If the spec adds the capability explicitly, the container
+      // engine still grants it.
       names.add("NET_RAW");
     }
     return names;

@@ -182,7 +182,9 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Handles an engine event for the standalone container, or for a copy that has the same labels.
+   * Handles an event from the container engine, such as {@code start} or {@code die}. The event
+   * concerns either the standalone container that this object tracks, or another container that was
+   * created with the same labels.
    */
   void heard(String action) {
     if (added && action.equals("die")) {
@@ -196,9 +198,10 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Starts searching for the processes of a container that may be about to start, so that its DNS
-   * queries can be redirected to the node before its program runs. Otherwise only the engine, which
-   * does not know the swarm's names, would answer the program's first queries.
+   * Starts polling for the processes of a container that may be about to start. The aim is to
+   * redirect the container's DNS queries to this node before its program runs. Otherwise the
+   * container engine would answer the program's first queries, and the engine does not know the
+   * swarm's names.
    */
   void expectStart() {
     String container = id;

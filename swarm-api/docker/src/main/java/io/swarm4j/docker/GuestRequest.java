@@ -59,9 +59,10 @@ final class GuestRequest {
       }
     }
     JsonNode own = host.path("Dns");
-    // Puts the swarm's DNS server before the container's own servers. The swarm's server leaves
-    // external names to those servers only if the task's spec lists them. If it does not, a
-    // container with its own servers keeps its DNS settings.
+    // Puts the swarm's DNS server first in the container's list of DNS servers. The swarm's server
+    // leaves external names to the container's own servers only if the task's spec lists those
+    // servers. So if the container has its own servers and the spec lacks them, the list stays
+    // unchanged.
     ObjectNode all = body.withObject("/Labels");
     boolean known =
         !networks.endpoints().isEmpty() && task.service().task().container().dns() != null;

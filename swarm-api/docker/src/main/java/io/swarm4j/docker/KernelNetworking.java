@@ -181,8 +181,9 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   /**
-   * Registers a standalone container that was connected to the task's network after its creation.
-   * This is called instead of {@link #adopted} for such a container.
+   * Registers a standalone container that was connected to a swarm network after the container had
+   * been created. The given task represents the container on that network. Containers that were
+   * created on the network are registered with {@link #adopted} instead.
    *
    * @return a stage that completes once the container can resolve and reach services, or
    *     immediately if the container is not running
@@ -203,7 +204,9 @@ final class KernelNetworking implements ContainerNetworking {
    */
   void networksChanged() {
     Callbacks.thenAccept(node, KernelNode::restoreBridges);
-    synchronized (survey) { // The lock keeps an older listing from replacing a newer one.
+    // Lists and stores the engine's subnets under the lock, so that a concurrent call cannot
+    // overwrite a newer list with an older one.
+    synchronized (survey) {
       try {
         host.engineNetworks(
             networks.foreignSubnets(any -> true),

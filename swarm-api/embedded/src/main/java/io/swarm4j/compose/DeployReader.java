@@ -249,8 +249,8 @@ final class DeployReader {
   }
 
   /**
-   * Reads how long an update monitors each new task for failure. Returns null for 0, which selects
-   * the default.
+   * Reads the {@code monitor} duration, for which a rolling update watches each new task for
+   * failure. Returns null if the duration is 0, so that the default applies.
    */
   private static @Nullable Duration monitor(Value value) {
     Duration time = value.duration();

@@ -24,8 +24,8 @@ final class DotEnv {
   private static final String ESCAPED = "\007\b\f\n\r\t\013\"\\$";
 
   /**
-   * The escape characters that Swarm4J 0.2.0 kept as literal text. Using one of them causes a
-   * warning.
+   * The letters of the backslash escapes that Swarm4J 0.2.0 did not interpret. A file that uses one
+   * of these escapes is now read differently, and therefore causes a warning.
    */
   private static final String NEW_ESCAPES = "abfv";
 

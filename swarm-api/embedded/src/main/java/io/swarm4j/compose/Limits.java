@@ -28,8 +28,8 @@ final class Limits {
   static final long PRODUCED = 16L << 20;
 
   /**
-   * The number of characters that one generated object, such as one port of a range, counts toward
-   * {@link #PRODUCED}.
+   * The size, in characters, that is charged against the limit {@link #PRODUCED} for each object
+   * that the reader generates. For example, a port range generates one object for each port.
    */
   static final long PER_OBJECT = 64;
 

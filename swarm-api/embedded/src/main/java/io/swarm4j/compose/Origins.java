@@ -44,8 +44,9 @@ final class Origins {
   }
 
   /**
-   * Records the position of the spec field {@code component}. The supplier is called only if that
-   * field has an error.
+   * Records where in the compose file the spec field {@code component} was read from, so that a
+   * validation error can point there. The supplier {@code origin} is called only if the field is
+   * invalid.
    */
   Origins put(String component, Supplier<Value> origin) {
     components.put(component, origin);

@@ -141,8 +141,9 @@ public final class Guests {
   }
 
   /**
-   * Creates the placeholder service that holds the addresses of a standalone container. No service
-   * is created if the container requests none of the swarm's networks.
+   * Creates a placeholder service for a standalone container, such as one started with {@code
+   * docker run}. The service reserves the container's addresses on the swarm's networks. No service
+   * is created if the container requests none of these networks.
    *
    * @param id the id to give the placeholder service
    * @param node the node that runs the container

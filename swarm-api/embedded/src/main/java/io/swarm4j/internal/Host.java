@@ -368,8 +368,8 @@ public final class Host implements AutoCloseable {
    * @param limit the maximum grace period of a task
    */
   public void close(Duration limit) {
-    // Only the root backend owns resources. A backend that is confined to a scope has nothing to
-    // release.
+    // Closes the nodes only if this is the backend of the whole swarm. A backend that serves a
+    // single tenant scope owns no resources.
     if (whole == this) {
       nodes.close(this, limit);
     }

@@ -55,9 +55,9 @@ final class TaskMeters {
   }
 
   /**
-   * Returns the tag value for a reason class, such as {@code no_suitable_node} for {@code
-   * NoSuitableNode}. {@code InProgress} becomes {@code none}, which is the value for tasks that
-   * were stopped on request.
+   * Converts a subtype of {@link Reason} to the value of a metric tag. For example, {@code
+   * NoSuitableNode} becomes {@code no_suitable_node}. The exception is {@code InProgress}, which
+   * becomes {@code none}. Tasks that were stopped on request also have the value {@code none}.
    */
   private static String text(Class<?> reason) {
     return reason == Reason.InProgress.class

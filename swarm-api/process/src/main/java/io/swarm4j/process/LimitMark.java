@@ -36,8 +36,9 @@ final class LimitMark {
   }
 
   /**
-   * Returns the {@code prlimit} command prefix that sets the limit for the given marker, or an
-   * empty list if the limit cannot be set on this machine.
+   * Returns the {@code prlimit} command to put before a task's command line. It encodes {@code
+   * mark} in the limit on the resident set size, by which the task's processes can be found later.
+   * Returns an empty list if that limit cannot be set on this machine.
    */
   List<String> words(String mark) {
     return prlimit.map(file -> List.of("" + file, "--rss=" + of(mark) + ":")).orElse(List.of());

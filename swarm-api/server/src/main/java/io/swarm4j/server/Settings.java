@@ -78,8 +78,8 @@ final class Settings implements IParameterPreprocessor {
   /**
    * The value of one option from the configuration file or the environment.
    *
-   * @param place the file and line, or the variable, with which an error message about this setting
-   *     begins
+   * @param place where the value was set, as a file and line or as an environment variable. Error
+   *     messages about this setting begin with this text
    */
   private record Setting(OptionSpec option, String value, String place) {
 

@@ -65,8 +65,8 @@ public interface LeaderLink {
     }
 
     /**
-     * Returns whether the request has written its own {@linkplain RequestReceipts receipt}, the
-     * stored record that it was applied.
+     * Returns whether the request's writes already include a {@linkplain RequestReceipts receipt}.
+     * A receipt is a stored record that prevents a retried request from being applied twice.
      */
     boolean hasReceipt() {
       return changes.puts().stream().anyMatch(RequestReceipts::isReceipt);

@@ -48,8 +48,9 @@ public final class RequestReceipts {
   public static final Duration WRITE_RETENTION = Duration.ofMinutes(2);
 
   /**
-   * The first feature level at which every leader records the highest revision whose receipt (the
-   * stored record of an applied request) has been deleted. That revision is called the horizon.
+   * The first feature level at which every leader stores the horizon. Each applied request leaves a
+   * receipt in the store, and old receipts are deleted. The horizon is the highest revision whose
+   * receipt has been deleted.
    */
   static final int HORIZON_LEVEL = 5;
 

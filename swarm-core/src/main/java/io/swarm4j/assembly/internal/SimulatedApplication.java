@@ -16,8 +16,8 @@ public interface SimulatedApplication {
   Duration JOB_PERIOD = Duration.ofSeconds(10);
 
   /**
-   * Returns a node's description with the images and the singletons, shards and jobs that one
-   * version of the simulated application declares.
+   * Returns a copy of {@code member} that describes a node that runs one version of the simulated
+   * application. The copy lists the images, singletons, shards and jobs that this version declares.
    *
    * @param release the version of the application, starting at 1
    */

@@ -19,18 +19,21 @@ import java.util.stream.Collectors;
 @SinceLevel(5)
 public record ValidatedRead(ReadKey key, long digest) {
   /**
-   * Returns the reads of a request on a follower that the leader has to validate.
+   * Selects the reads that the leader must validate before it commits a request that ran on a
+   * follower.
    *
-   * <p>If the follower may lag, these are all reads. If it has caught up since the call began, they
-   * are the reads of records and their dependents. {@link ForwardedWrites} validates specs in
-   * either case.
+   * <p>If the follower's state may be stale, all reads are selected. If the follower has caught up
+   * with the leader since the API call began, only reads of the application's records and of the
+   * objects that they own are selected. In both cases, {@link ForwardedWrites} separately checks
+   * that the specs are unchanged.
    *
-   * <p>Only the progress of tasks, nodes and roll-outs during the call is then left unchecked. A
-   * busy swarm changes that faster than any follower could repeat its request.
+   * <p>In the second case, the leader thus ignores only the progress that tasks, nodes and
+   * roll-outs made during the call. In a busy swarm, that progress is so frequent that a follower
+   * could never retry its request fast enough.
    *
    * @param base the state on which the request ran
-   * @param changes the changes that the request made; the leader compares the versions of these
-   *     objects anyway
+   * @param changes the changes that the request made. Reads of these objects are left out, because
+   *     the leader compares their versions anyway
    */
   static List<ValidatedRead> of(ReadSet reads, View base, List<Change> changes, boolean mayLag) {
     Set<Id> written = changes.stream().map(Change::id).collect(Collectors.toSet());

@@ -25,8 +25,9 @@ public final class Disclosure {
   public static final String HIDDEN = "(hidden)";
 
   /**
-   * The label that marks a service as part of a test. The errors and explanations of such a service
-   * hide only secrets.
+   * The label that marks a service as part of a test. Error messages and explanations normally hide
+   * values from a service's spec, such as those of environment variables. For a service with this
+   * label, they hide only secrets.
    */
   public static final String TEST_LABEL = "io.swarm4j.test";
 

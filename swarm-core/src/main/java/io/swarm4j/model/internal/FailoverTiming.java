@@ -12,11 +12,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timeouts that are derived from {@link ClusterSpec#failover}.
  *
- * <p>The worst case is a leader that dies silently while it runs a fenced task. A new leader is
- * elected within four {@linkplain #electionTimeout election timeouts}, which is a third of the
- * failover time. The new leader cannot know when the last lease was granted, so it waits for a full
- * {@link #fence}, which is 55% of the failover time. That leaves more than 10% to commit and start
- * the replacement task.
+ * <p>The timeouts must cover the worst case, in which the leader dies silently while it runs a
+ * fenced task. A fenced task may run only while its node holds a lease, and its replacement must
+ * wait until that lease has expired. The failover time is divided as follows:
+ *
+ * <ol>
+ *   <li>A third is for electing a new leader, which takes at most four {@linkplain #electionTimeout
+ *       election timeouts}.
+ *   <li>55% is for the {@link #fence}, the wait for the lease to expire. The new leader waits for
+ *       all of it, because it cannot know when the last lease was granted.
+ *   <li>More than 10% remains to commit and start the replacement task.
+ * </ol>
  *
  * <p>A {@link #lease} is longer than a heartbeat period plus a typical election, so the tasks of
  * the surviving nodes keep running.

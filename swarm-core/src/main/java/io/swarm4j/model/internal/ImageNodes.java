@@ -6,8 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether a node is eligible for new tasks of a spec, considering only whether it can obtain
- * the image. See {@link ImageSupport} for the rule.
+ * Tests whether a node's access to a spec's image qualifies the node for new tasks. A node
+ * qualifies if no node that the spec's placement allows has a better way to obtain the image.
+ * {@link ImageSupport} ranks those ways.
  */
 public final class ImageNodes implements Predicate<Node> {
   private final Iterable<Node> nodes;

@@ -52,8 +52,9 @@ public enum ImageSupport {
   }
 
   /**
-   * Returns the best way in which any allowed node can obtain the image, including nodes that are
-   * currently down or drained.
+   * Returns the best image support that any node accepted by {@code allowed} offers. Having the
+   * image registered is better than pulling it, and pulling it is better than lacking it. Nodes
+   * that are currently down or drained count too.
    */
   public static ImageSupport best(Iterable<Node> nodes, Predicate<Node> allowed, String image) {
     ImageSupport best = LACKS;

@@ -30,8 +30,9 @@ public final class JobVariables {
   public static final String CALL = "SWARM_JOB_CALL";
 
   /**
-   * The environment variable that holds the start time of the run, in ISO 8601 format. It is set
-   * only for jobs that the application declares in code, and only from feature level 5 on.
+   * The environment variable that holds the start time of a job's run, in ISO 8601 format. It is
+   * set only for jobs that the application declares in code. It also requires that all nodes
+   * support it, which is the case from the swarm's feature level 5 on.
    */
   public static final String STARTED = "SWARM_JOB_STARTED";
 

@@ -139,8 +139,8 @@ public final class Redactor {
   }
 
   /**
-   * Adds the content of a secret to the values that are hidden, even where a text contains only a
-   * part of it.
+   * Registers the content of a secret for redaction. The content is hidden even if only a part of
+   * it appears in a text.
    */
   public Redactor hide(String name, Payload content) {
     return hide(name, new String(content.bytes(), UTF_8));

@@ -19,9 +19,12 @@ import java.util.TreeMap;
  */
 public final class Workload {
   /**
-   * The number of calls after which the workload switches to new registers. A call with an unknown
-   * outcome can explain a wrong value at any later time, so checking several short call histories
-   * finds more violations than checking one long history.
+   * The number of calls after which the workload starts to read and write a new set of objects.
+   * This splits the linearizability check into several short call histories.
+   *
+   * <p>Short histories reveal more violations than one long history. A write with an unknown
+   * outcome may take effect at any later time, so the checker must accept its value for the rest of
+   * the history.
    */
   private static final int CALLS_PER_GENERATION = 400;
 
@@ -68,8 +71,8 @@ public final class Workload {
     if (type == Type.COMPARE_AND_SET && last.version() == 0) {
       type = Type.READ;
     }
-    // Often rewrite the value that the client saw last. A lagging manager probably still has that
-    // value.
+    // Often writes the value that the client saw last, instead of a random value. This tests
+    // managers that lag behind, because their stale state probably still has that value.
     boolean repeats = last.value() != Operation.ABSENT && chance.withProbability(REPEATS);
     int value = repeats ? last.value() : chance.nextInt(Operation.VALUES);
     Operation operation = new Operation(kind, name, type, value, last);

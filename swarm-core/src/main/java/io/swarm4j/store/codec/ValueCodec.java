@@ -44,7 +44,10 @@ abstract class ValueCodec {
     return value == null;
   }
 
-  /** Writes the value of a record component that is not omitted. */
+  /**
+   * Encodes the value of a record component. This method is not called if {@link #isAbsent} returns
+   * true for the value, because the encoding omits such components.
+   */
   void writeComponent(EncodeBuffer out, @Nullable Object value) {
     write(out, Objects.requireNonNull(value));
   }

@@ -18,8 +18,8 @@ public final class HistoryRoom {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRoom.class);
 
   /**
-   * Disk space reserved for the log, in bytes. The log grows by about half of this amount between
-   * two snapshots.
+   * The free disk space, in bytes, that must remain for the log before the change history is
+   * included in a snapshot. The log grows by about half of this amount between two snapshots.
    */
   private static final long RESERVED = 64L << 20;
 

@@ -161,8 +161,9 @@ final class SegmentReader {
   }
 
   /**
-   * Returns whether a disk sector between the two offsets contains only zeros. The sector that
-   * contains {@code to} is skipped, because it is known to have been written.
+   * Returns whether a disk sector between the two offsets contains only zeros, which suggests that
+   * a write never reached the disk. The sector that contains {@code to} is not examined, because a
+   * readable record starts there.
    */
   private boolean hasUnwrittenSector(int from, int to) {
     int start = from;

@@ -32,8 +32,8 @@ public final class Chronicle {
       new Chronicle(List.of(), List.of(), null, Long.MAX_VALUE, Instant.MAX);
 
   /**
-   * The estimated size at which a batch of commits is full, in units of the space that one task
-   * update takes.
+   * The estimated size at which a batch of commits in the change history is full. One unit is the
+   * space that a single update of a task takes.
    */
   private static final int FULL = 4096;
 
@@ -61,9 +61,9 @@ public final class Chronicle {
   private static final int SIZE_PARTS = 3;
 
   /**
-   * The maximum number of changes in completed batches that are waiting to be packed (encoded
-   * compactly). They cost no extra memory, because the change feed retains more changes than this
-   * anyway.
+   * The maximum number of changes in the full batches of commits that have not been encoded
+   * compactly yet. Keeping these changes costs no extra memory, because the store's change feed
+   * retains even more recent changes anyway.
    */
   private static final int MAX_IN_BATCHES = 80_000;
 

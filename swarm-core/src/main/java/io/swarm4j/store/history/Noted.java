@@ -30,9 +30,11 @@ public record Noted(List<Change> changes, int weight) {
   private static final int WEIGHT_OF_DELETED = 3;
 
   /**
-   * Selects the changes of a commit that belong in the change history, and estimates their size.
+   * Selects the changes of a commit that are worth keeping in the swarm's history, and estimates
+   * how much space they take there.
    *
-   * @param payload returns the bytes of text and content that a change retains
+   * @param payload a function that returns how many bytes of text and other content the history
+   *     must keep for a change
    */
   public static Noted of(List<Change> all, ToLongFunction<Change> payload) {
     List<Change> ofNote = all.stream().filter(Undo::isOfNote).toList();

@@ -6,9 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of consecutive commits of the change history in compact form. Commits that concern only
- * tasks are already compact in memory, so they are encoded as a {@link Chunk} only when a snapshot
- * needs them.
+ * A sequence of consecutive commits in the swarm's change history, stored compactly. If the commits
+ * change only tasks, their in-memory form is already compact. They are then encoded as a {@link
+ * Chunk} only when a snapshot is written.
  */
 final class PackedSteps {
   /**

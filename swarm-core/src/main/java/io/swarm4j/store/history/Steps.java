@@ -36,8 +36,11 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
   record Tasks(TaskUndo undo, byte[] counts, byte[] own) {}
 
   /**
-   * The users or clients that requested one commit, and the data needed to undo that commit's
-   * changes of objects other than tasks.
+   * The history data of one commit, apart from its changes to tasks.
+   *
+   * @param step the position of the commit in this sequence of commits
+   * @param authors the users or clients that requested the commit
+   * @param undos the operations that undo the commit's changes to objects other than tasks
    */
   record Others(int step, List<Authored> authors, List<ObjectUndo> undos) {}
 

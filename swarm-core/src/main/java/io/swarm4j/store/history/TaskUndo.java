@@ -90,9 +90,10 @@ sealed interface TaskUndo {
   }
 
   /**
-   * Undoes the deletion of tasks by recreating them.
+   * Undoes the deletion of a group of similar tasks by recreating them.
    *
-   * @param like a template task with the fields that the deleted tasks have in common
+   * @param like a prototype task that holds the field values that all tasks of the group have in
+   *     common
    */
   record Deleted(Task like) implements TaskUndo {
     private static final TaskId NO_TASK = new TaskId(0, 0);

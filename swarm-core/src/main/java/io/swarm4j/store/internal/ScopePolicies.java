@@ -10,8 +10,9 @@ import java.util.Objects;
 /** Computes the effective policy of a scope. */
 public final class ScopePolicies {
   /**
-   * The first feature level (version of the data that all nodes understand) at which newly created
-   * scopes get safer defaults.
+   * The first feature level at which new tenant scopes get safer defaults, such as a limit on the
+   * data that they store. The feature level is the version of the stored data that all nodes of the
+   * swarm understand.
    */
   public static final int LEVEL = 4;
 

@@ -214,7 +214,10 @@ public final class Seal {
     return cipher;
   }
 
-  /** The derived key with which this instance encrypts, and its nonce counter. */
+  /**
+   * The encryption key of this {@code Seal}, and the counter that supplies its nonces. The key is
+   * derived from the shared data key with the number {@code dataKey}, and from {@code salt}.
+   */
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   private record Session(int dataKey, byte[] salt, SecretKey key, AtomicLong counter) {}
 }

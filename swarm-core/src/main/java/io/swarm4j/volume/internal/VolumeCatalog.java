@@ -33,8 +33,9 @@ public final class VolumeCatalog {
   }
 
   /**
-   * Returns all volumes. Below feature level 3, where volumes are not stored, they are derived from
-   * the existing tasks in the same way as they will be on upgrade.
+   * Returns all volumes. A swarm below feature level 3 does not store volumes. For such a swarm,
+   * this method derives the volumes from the existing tasks, and returns what an upgrade to level 3
+   * would store.
    */
   public static List<Volume> all(View view) {
     if (isStored(view)) {

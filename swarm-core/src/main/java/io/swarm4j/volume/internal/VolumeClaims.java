@@ -70,12 +70,15 @@ public final class VolumeClaims {
   }
 
   /**
-   * Returns an existing volume of another service that a slot should share because it has no volume
-   * of its own yet, or null if there is none. Services that mount the same volume name share the
-   * volume between their slots with the same number.
+   * Finds another service's volume for a replica that has no volume of its own yet. Returns null if
+   * there is no such volume.
    *
-   * <p>Slot 0 of a job is treated like slot 1 of a service. If a job must run where its data is,
-   * all its slots are treated like slot 1.
+   * <p>Services that mount the same volume name share volumes by slot number. For example, {@code
+   * web.2} and {@code backup.2} use the same volume. Slot 0 of a job shares with slot 1 of a
+   * service.
+   *
+   * @param required whether a job must run on the node that has its data. If so, every slot of the
+   *     job shares with slot 1 of a service
    */
   static @Nullable Volume shared(State state, VolumeName name, boolean required) {
     if (!(name.slot() instanceof SlotKey.Numbered slot)) {
@@ -149,8 +152,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Records the volumes of all slots, based on the nodes on which their tasks have run. This is
-   * used when a swarm is upgraded to the feature level that stores volumes.
+   * Creates the stored volume objects for all existing services. The location of each volume is
+   * inferred from the nodes on which the service's tasks have run. This is needed when a swarm is
+   * upgraded from a feature level that did not store volumes.
    */
   public static void adopt(Transaction tx) {
     for (Service service : tx.services()) {

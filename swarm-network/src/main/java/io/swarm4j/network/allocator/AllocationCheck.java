@@ -36,7 +36,8 @@ public final class AllocationCheck {
   private AllocationCheck() {}
 
   /**
-   * Returns a description of each violation of the allocation invariant in {@code state}, or an
+   * Checks that every allocated subnet, VXLAN identifier, address and published port has exactly
+   * one owner, and that the owner still exists. Returns a description of each violation, or an
    * empty list if there is none.
    */
   public static List<String> verify(State state) {

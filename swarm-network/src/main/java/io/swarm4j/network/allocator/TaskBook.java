@@ -86,8 +86,8 @@ final class TaskBook {
   }
 
   /**
-   * Records the addresses of a stored task as allocated, and returns the addresses that have
-   * another owner or are invalid.
+   * Marks the addresses that a stored task already has as allocated to that task. Returns the
+   * addresses for which this failed, because they are invalid or allocated to something else.
    */
   List<Ip> restore(Task task) {
     List<Ip> refused = new ArrayList<>();
@@ -107,8 +107,11 @@ final class TaskBook {
   }
 
   /**
-   * Allocates the addresses of a NEW task and moves it to PENDING. If a resource is missing, writes
-   * the reason into the task's status and returns the shortage. Otherwise returns null.
+   * Allocates the network addresses of a task in the state {@code NEW}, and moves the task to
+   * {@code PENDING}. If something that the task needs is not available, writes the reason into the
+   * task's status instead.
+   *
+   * @return a description of what is not available, or null if the task does not have to wait
    */
   @Nullable Shortage allocate(Transaction tx, TaskId id) {
     Task task = tx.task(id);

@@ -12,12 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases the loopback addresses for a swarm whose nodes all run in one JVM. A restarted swarm gets
- * its previous address block. If another swarm on the machine has taken that block, all addresses
- * are moved to a free block.
+ * Reserves a block of loopback addresses for the networks of a swarm whose nodes all run in one
+ * JVM. A restarted swarm gets its previous block. If another swarm on the machine has taken that
+ * block, this class moves all of the swarm's addresses to a free block.
  *
- * <p>This must be the first reconciler of each manager, because the other reconcilers cache
- * addresses. This class is thread-safe.
+ * <p>This class must be first in each manager's list of reconcilers. The other reconcilers cache
+ * addresses, so the addresses must have moved before they start. This class is thread-safe.
  */
 public final class LoopbackHome implements Reconciler, AutoCloseable {
   private final Time time;

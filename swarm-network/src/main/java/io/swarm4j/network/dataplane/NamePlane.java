@@ -69,10 +69,11 @@ final class NamePlane implements AutoCloseable {
   private volatile Map<NetworkId, InetSocketAddress> open = Map.of();
 
   /**
-   * Creates an instance that does not listen yet.
+   * Creates the DNS service for the gateway addresses of the swarm's networks. The service does not
+   * listen yet.
    *
-   * @param held tests whether an address belongs to this machine; the server listens only on
-   *     gateway addresses that do
+   * @param held tests whether an address belongs to this machine. The service listens only on
+   *     gateway addresses that pass this test
    */
   NamePlane(String name, Loop loop, Chance chance, Discovery discovery, Predicate<Ip> held) {
     this.name = name;

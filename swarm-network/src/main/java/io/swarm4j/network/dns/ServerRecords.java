@@ -93,8 +93,8 @@ final class ServerRecords {
   private void addPublished(ServiceName name, ServiceId id) {
     Service service = state.service(id);
     if (service == null || !service.scope().isEmpty()) {
-      // Returns no records for a tenant's service, because the tasks of tenants must not learn the
-      // addresses of nodes.
+      // Adds no SRV records if the service is gone or belongs to a tenant. The records of a
+      // published port contain the addresses of nodes, which the tasks of tenants must not learn.
       return;
     }
     Set<NodeId> hosts = new HashSet<>();

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskHostNames {
   /**
-   * Matches the start of a host name template that expands to the same text for all tasks of a
-   * service. It matches literal text, and the placeholders for the service's name and id.
+   * Matches the prefix of a host name template that is the same for all tasks of a service. The
+   * prefix consists of literal text and the placeholders for the service's name and id.
    */
   private static final Pattern ALIKE =
       Pattern.compile("(?:[^{]++|\\{\\{ *\\.Service\\.(?:Name|ID) *}}){0,100}+");

@@ -31,8 +31,8 @@ public interface BackendRelays {
   InetSocketAddress connect(Choice choice) throws IOException;
 
   /**
-   * Returns the address to which the balancer must send the client's datagrams to reach the chosen
-   * backend. This method may block briefly.
+   * Returns the address to which the load balancer must send a client's UDP datagrams, so that they
+   * reach the backend that it has chosen for the client. This method may block briefly.
    */
   InetSocketAddress datagrams(Choice choice) throws IOException;
 }

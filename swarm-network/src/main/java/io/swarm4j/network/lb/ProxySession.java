@@ -30,8 +30,9 @@ final class ProxySession {
   private static final Logger log = LoggerFactory.getLogger(ProxySession.class);
 
   /**
-   * The maximum number of reads with which a session that is being cut forwards the data left in
-   * the backend's socket. It is enough to empty the socket's receive buffer.
+   * The maximum number of reads from the backend's socket when the session is closed by force. The
+   * session first forwards to the client what the backend has already sent. This many reads are
+   * enough to empty the socket's receive buffer.
    */
   private static final int MAX_LAST_READS = 32;
 

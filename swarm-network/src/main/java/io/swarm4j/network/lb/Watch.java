@@ -52,8 +52,8 @@ abstract class Watch implements IoHandle {
   }
 
   /**
-   * Cancels the registration, and closes the socket once no event of the current iteration can
-   * refer to it any more.
+   * Removes the socket from the event loop and closes it. The socket is closed only when it is
+   * certain that the loop's current iteration holds no more I/O events for it.
    */
   abstract void end(ProxyLoop loop, Closeable socket);
 

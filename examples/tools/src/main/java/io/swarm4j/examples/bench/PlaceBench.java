@@ -66,9 +66,11 @@ final class PlaceBench {
   }
 
   /**
-   * Measures placing 1,000,000 tasks with a constraint and reservations on 10,000 nodes. It
-   * alternates with the smaller case of {@link #many}, to show how the cost per task grows with the
-   * size of the swarm.
+   * Measures how fast the scheduler places 1,000,000 tasks on 10,000 nodes. The tasks have a
+   * placement constraint and resource reservations.
+   *
+   * <p>The runs alternate with runs of the smaller benchmark {@link #many}. Comparing the two shows
+   * how the cost per task grows with the size of the swarm.
    */
   static List<Measurement> large(Extent extent) {
     int samples = extent.samples();

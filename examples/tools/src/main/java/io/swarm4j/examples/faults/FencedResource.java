@@ -146,7 +146,7 @@ final class FencedResource {
     return Objects.requireNonNull(parts.get(part), part);
   }
 
-  /** Returns whether a scheduled run that was due at or after the given time has happened. */
+  /** Returns whether the scheduled job has made a run whose due time is {@code due} or later. */
   synchronized boolean hasRunSince(Instant due) {
     return runs.ceilingKey(due) != null;
   }
@@ -175,11 +175,11 @@ final class FencedResource {
   }
 
   /**
-   * Adds to {@code found} a description of each lease holder that still wrote after a later holder
-   * had begun to write.
+   * Finds the lease holders that were still writing after a later holder had begun to write. Adds a
+   * description of each such overlap to {@code found}.
    *
-   * @param afterPause true to collect only the overlaps that a process pause explains, or false to
-   *     collect only the others
+   * @param afterPause if true, collects only the overlaps that occurred because the earlier
+   *     holder's process was paused. If false, collects all other overlaps
    */
   private void overlaps(boolean afterPause, List<String> found) {
     parts.forEach(

@@ -195,8 +195,8 @@ public final class AdmissionRun {
   }
 
   /**
-   * Returns the net change of each object, other than tasks, that the transaction has written from
-   * journal position {@code start} onwards.
+   * Returns the changes that the transaction has made, skipping the first {@code start} writes.
+   * Several writes of one object are merged into a single change. Changes to tasks are left out.
    */
   static List<Change> changesSince(StoreTransaction tx, int start) {
     Map<Id, Change> net = new LinkedHashMap<>();

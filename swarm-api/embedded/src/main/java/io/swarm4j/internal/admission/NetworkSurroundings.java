@@ -14,13 +14,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constraints that hosts and data planes place on the swarm's networks.
+ * The facts about the environment that restrict which networks the swarm can create. They come from
+ * the hosts and from the data planes, which carry the traffic of tasks.
  *
  * @param foreignRoutes address ranges that are in use outside the swarm, such as the networks of
  *     the hosts
  * @param planes the data planes that the nodes' runtimes provide
- * @param carried the only address ranges that the user-space data plane supports; empty if another
- *     data plane or no data plane is used
+ * @param carried the address ranges within which all subnets must lie if the swarm uses the
+ *     user-space data plane. The list is empty if the swarm uses another data plane or none
  */
 public record NetworkSurroundings(
     List<Subnet> foreignRoutes, List<NodeNetwork> planes, List<Subnet> carried) {
@@ -65,10 +66,12 @@ public record NetworkSurroundings(
   }
 
   /**
-   * Returns the spec to use for a network of a stack. The requested subnets are dropped in favor of
-   * a free subnet if the network belongs to a named scope, or if the user-space data plane does not
-   * support them. This is acceptable because stack files often specify subnets out of habit, while
-   * their services find each other by name.
+   * Returns the spec with which a network from a compose file is created. The subnets that the file
+   * requests are removed in two cases, so that the network gets a free subnet instead. Either the
+   * network belongs to a tenant, or the user-space data plane does not support the subnets.
+   *
+   * <p>This is acceptable because compose files often specify subnets out of habit, while their
+   * services find each other by name.
    */
   public NetworkSpec ofStack(State state, NetworkSpec spec) {
     List<Fault> faults = new ArrayList<>();
@@ -104,8 +107,9 @@ public record NetworkSurroundings(
   }
 
   /**
-   * Adds a fault for each subnet that the user-space data plane does not support. Task addresses in
-   * such a subnet would belong to other machines, and DNS would send clients to those machines.
+   * Adds a validation error for each subnet of the spec that lies outside the ranges that the
+   * user-space data plane supports. The addresses in such a subnet really belong to other machines.
+   * If tasks were given these addresses, DNS would send their clients to those machines.
    */
   private void notCarried(NetworkSpec spec, List<Fault> faults) {
     for (int i = 0; i < spec.pools().size(); i++) {

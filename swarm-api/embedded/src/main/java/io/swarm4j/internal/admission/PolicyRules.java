@@ -32,7 +32,8 @@ record PolicyRules(ScopePolicy policy) {
       return name.startsWith(path.substring(0, path.length() - 1)) && !name.contains("/..");
     }
     String allowed = qualified(pattern);
-    // Container engines ignore the tag of an image that also has a digest.
+    // Compares the two references without their tags if the allowed image has a digest, because
+    // container engines then ignore the tag.
     if (allowed.contains("@")) {
       return name.replaceFirst(":[^/@]*@", "@").equals(allowed.replaceFirst(":[^/@]*@", "@"));
     }

@@ -54,7 +54,9 @@ final class ScopeQuotas {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
     for (Change change : changes) {
       StoreObject object = change.latest();
-      // Skips the default scope, and skips stored records because RecordLimits checks them.
+      // Groups the changes by tenant scope for the quota check. Objects of the default scope belong
+      // to no tenant and are left out. So are the application's records, because RecordLimits
+      // checks their limits.
       if (!object.scope().isEmpty() && !(object instanceof StoredRecord)) {
         byScope.computeIfAbsent(object.scope(), name -> new ArrayList<>()).add(change);
       }

@@ -159,8 +159,9 @@ public final class TemplateCheck {
     }
 
     /**
-     * Expands a template with sample values, and records a fault if that exhausts the budget. Other
-     * errors are ignored, because the sample values may have caused them.
+     * Expands a template with sample values, and records a validation error if that exceeds the
+     * limits on work or output size. Other expansion errors are ignored, because the sample values
+     * may have caused them.
      */
     private void tryOut(String path, Template template) {
       try {

@@ -172,9 +172,12 @@ final class TemplateSizes {
   }
 
   /**
-   * Records the sizes of the environment variables, and returns their total growth through
-   * expansion. Variables see each other's unexpanded values, whereas all other templates see the
-   * expanded values.
+   * Records the sizes of a task's environment variables, and returns by how many bytes template
+   * expansion enlarges them in total.
+   *
+   * <p>A template can read a variable with {@code env}. A template in another variable gets the
+   * unexpanded value, and all other templates get the expanded value. This method therefore records
+   * the unexpanded sizes first, and the expanded sizes afterwards.
    */
   private long addVariables(List<Map.Entry<String, String>> variables) {
     variables.forEach(each -> addLookUp("env", each.getKey(), bytes(each.getValue())));

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  */
 record VerdictBasis(View before, List<ReadKey> reads) {
   /**
-   * The basis of an admission decision that depends on no reads, and is therefore valid in every
-   * state.
+   * The instance for an admission decision that was made without reading the swarm's state. No
+   * change of the state can invalidate such a decision.
    */
   static final VerdictBasis NONE = new VerdictBasis(View.EMPTY, List.of());
 

@@ -192,8 +192,9 @@ final class JobCall {
                 commit -> check(commit.after()),
                 gap -> checkAfterGap());
       }
-      // The request's reads are not recorded for validation, because a queued call is checked again
-      // before its run starts. The context is renewed because the call has a timeout of its own.
+      // Submits the request to run the job without recording its reads for conflict detection. That
+      // is safe because a queued request is checked again before its run starts. Each submission
+      // gets a new deadline, because the overall wait has a separate timeout.
       host.admit(context.renewed(), tx -> ReadSet.unrecorded(tx, () -> submit(tx, current)))
           .whenComplete(
               (hindrance, failure) -> loop.execute(() -> answered(current, hindrance, failure)));
@@ -203,8 +204,9 @@ final class JobCall {
   }
 
   /**
-   * Starts or queues the job run in a transaction. Returns the reason why the swarm cannot accept
-   * this call yet, or an empty string once the swarm has accepted it.
+   * Starts a run of the job in the given transaction, or adds the request to the job's queue.
+   * Returns an empty string if the run is now started or queued. Otherwise returns the reason why
+   * the caller must try again later.
    */
   private String submit(Transaction tx, Submission current) {
     if (tx.record(current.receipt.id()) != null || isRunningOrQueued(tx, current)) {
@@ -236,11 +238,14 @@ final class JobCall {
   }
 
   /**
-   * Starts a run of the job, or adds this call to the job's queue if the run must wait. A follower
-   * always uses the queue if the swarm supports it, because the runs of a busy job make the
-   * follower's copy of the state stale.
+   * Starts a run of the job, or adds this request to the job's queue if the run must wait.
    *
-   * @return the reason why the call cannot be accepted yet, or an empty string if it was accepted
+   * <p>A manager that is not the leader always uses the queue, provided that the swarm supports
+   * queues. The runs of a busy job change the state so often that such a manager's copy is usually
+   * stale.
+   *
+   * @return the reason why the run can be neither started nor queued yet, or an empty string on
+   *     success
    */
   private String startOrEnqueue(Transaction tx, Service present, String id) {
     Map<String, String> marked = new TreeMap<>(parameters);

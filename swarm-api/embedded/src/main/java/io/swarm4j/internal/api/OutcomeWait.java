@@ -80,12 +80,14 @@ final class OutcomeWait {
   }
 
   /**
-   * Starts waiting for the services.
+   * Starts waiting until the services converge, which means that their tasks match their specs and
+   * are ready.
    *
    * @param steady how long a task must have been running before it counts as running
-   * @param deadEnd ends the wait early if the services cannot converge; null to wait until the
-   *     timeout
-   * @return the outcomes in the order of {@code services}; the stage fails if the swarm is closed
+   * @param deadEnd a detector that ends the wait early if the services cannot converge, or null to
+   *     wait until the timeout
+   * @return a stage with the result for each service, in the order of {@code services}. The stage
+   *     fails if the swarm is closed
    */
   static CompletionStage<Map<ServiceId, Convergence>> begin(
       Host host,

@@ -25,7 +25,8 @@ public final class UpdateCall {
   private final List<CompletableFuture<Boolean>> deferred = new CopyOnWriteArrayList<>();
 
   /**
-   * Calls an update function on the current thread, deferring any requests that the function makes.
+   * Calls a user's update function on the current thread. Requests that the function makes to the
+   * swarm are not sent until the update has been stored.
    */
   <S> S apply(UnaryOperator<S> function, S present) {
     CURRENT.set(this);

@@ -82,8 +82,8 @@ final class Members {
   }
 
   /**
-   * Returns the leader. If there is no leader, returns the first manager, which then rejects
-   * requests with an explanation.
+   * Returns the leading manager, or the first manager if there is no leader. A request to that
+   * first manager fails with an error that explains why it cannot be served.
    */
   Manager leader() {
     return all.get(Math.max(0, leading())).manager();

@@ -31,8 +31,9 @@ final class Callers {
   }
 
   /**
-   * Returns the address of the task for which a relay uses the given port of 127.0.0.1, or null if
-   * there is no such task.
+   * Returns the address of the task that a relayed connection comes from, or null if it comes from
+   * no task. A fault injection relay connects on the task's behalf, so the receiver sees only the
+   * relay's port on 127.0.0.1. That port is {@code machinePort}.
    */
   @Nullable Ip taskAt(int machinePort) {
     Caller caller = at(new InetSocketAddress(RelayPort.ANY.getAddress(), machinePort));

@@ -42,8 +42,9 @@ record Route(
   }
 
   /**
-   * Returns the caller to which the fault injection relay behind the load balancer applies its
-   * rules. A task that calls a published port counts as running on the node of that port.
+   * Returns the peer that counts as the sender when faults are injected between the load balancer
+   * and the backend task. This is normally the original caller. If the caller connected to a
+   * published port, it is treated as if it ran on the node whose port it used.
    */
   Peer behindBalancer() {
     return kind == Kind.PUBLISHED ? new Peer(to.node(), from.service(), from.slot()) : from;

@@ -231,8 +231,8 @@ final class TaskRelays implements BackendRelays {
     public @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
         throws IOException {
       if (datagramCallers.at(destination) != null) {
-        // Needs no relay of its own, because the datagram is a reply, which travels back through
-        // the original sender's relay.
+        // Sends the datagram directly, because its destination is a relay's socket. The datagram is
+        // a reply, which that relay passes back to the original sender.
         return null;
       }
       Ip sender = sender(destination.getPort());

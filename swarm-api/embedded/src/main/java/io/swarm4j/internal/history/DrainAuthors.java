@@ -27,7 +27,11 @@ public final class DrainAuthors {
     this.newestFirst = newestFirst;
   }
 
-  /** Remembers the most recently added history entry if a node drain caused it. */
+  /**
+   * Checks whether a node drain caused the last entry of {@code newestFirst}. If so, records the
+   * entry's index, so that {@link #name} can later add the user who started the drain to that
+   * entry.
+   */
   void addLast() {
     int index = newestFirst.size() - 1;
     String cause = newestFirst.get(index).cause();

@@ -296,8 +296,8 @@ public final class HistoryWords {
   }
 
   /**
-   * Returns the history entry for progress of a held release, which is an update that waits for
-   * jobs, canaries or approval.
+   * Returns the history entry for a service update that has moved on to another stage. This applies
+   * to updates that wait for jobs, canary tasks or approval before they replace tasks.
    */
   private HistoryEntry held(Service was, Service is, List<FieldChange> fields) {
     Hold before = was.hold();

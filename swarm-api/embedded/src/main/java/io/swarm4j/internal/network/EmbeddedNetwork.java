@@ -204,8 +204,8 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   /**
    * Returns the resolver with which tasks look up service names. While the user-space data plane
-   * runs, the resolver also points tasks that are separate programs to the DNS servers of their
-   * networks.
+   * runs, each network also has a DNS server. The resolver then supplies the addresses of these
+   * servers for tasks that run as separate processes.
    */
   public NameResolver names() {
     PortMap ports = addresses.ports();

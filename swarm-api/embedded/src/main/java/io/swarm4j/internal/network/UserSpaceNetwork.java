@@ -27,7 +27,10 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
    */
   abstract @Nullable UserSpacePlane carrying();
 
-  /** Returns the fallback that handles calls while this process runs no user-space data plane. */
+  /**
+   * Returns the implementation to which this class delegates while no user-space data plane runs in
+   * this process.
+   */
   abstract NetworkAccess otherwise();
 
   @Override

@@ -43,9 +43,11 @@ final class Draft {
   private static final int MAX_BYTES = 1 << 20;
 
   /**
-   * A write that the user's transaction function has requested, and that runs later in the
-   * committing transaction. The step receives a transaction that is not yet confined to the step's
-   * scope.
+   * A deferred write. The user's transaction function only collects its writes as steps, and the
+   * steps run later in the store transaction that commits them.
+   *
+   * <p>That store transaction can access the objects of all tenants. Each step must restrict it to
+   * the scope in which the step writes.
    */
   interface Step {
     void run(Transaction tx, Ids ids, ImagePins pins);

@@ -158,7 +158,9 @@ public final class Owners implements Reconciler {
       StoreObject object = tx.object(id);
       RecordId owner = object == null ? null : object.meta().owner();
       if (owner == null || tx.record(owner) != null) {
-        continue; // Skips an object that has been deleted or has a new owner.
+        // Skips this object, because it has already been deleted or its owner is no longer a
+        // removed record.
+        continue;
       }
       if (used.contains(id)) {
         waiting.computeIfAbsent(scope, key -> new LinkedHashSet<>()).add(id);

@@ -202,8 +202,8 @@ final class DockerErrorMessages {
   }
 
   /**
-   * Returns the message for invalid secret or config data, which has either an invalid size or a
-   * malformed template.
+   * Returns the error message for a secret or config whose content was rejected. The content is
+   * either empty, too large, or a malformed template.
    */
   private static String data(String kind, int limit, Fault fault) {
     return fault.value().isEmpty() || fault.value().matches("\\d+ bytes")

@@ -72,8 +72,9 @@ public final class Endpoint implements AutoCloseable {
   }
 
   /**
-   * Creates an endpoint for the callers of one scope. The owner of {@code events} feeds it with
-   * changes, so the endpoint has no watch of its own and does not need to be closed.
+   * Creates an Engine API endpoint for the clients of one tenant scope. The caller is responsible
+   * for passing the swarm's changes to {@code events}. The endpoint therefore does not watch the
+   * swarm itself, and does not need to be closed.
    */
   public Endpoint(ScopeSeat seat, EventHub events) {
     this(new Access(seat, false, null, null, true), swarm -> events);
@@ -131,7 +132,10 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
-  /** Returns the outlet that selects the requests to proxy to the node's container engine. */
+  /**
+   * Returns the object that decides which requests are proxied to the node's container engine.
+   * Returns {@link Outlet#NONE} if the node has no engine.
+   */
   public Outlet outlet(OriginGuard originGuard) {
     LocalEngine engine = access.engine();
     return engine == null ? Outlet.NONE : new EngineOutlet(access, engine, originGuard, sessions);

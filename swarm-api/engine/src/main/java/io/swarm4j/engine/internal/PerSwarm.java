@@ -23,10 +23,11 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   }
 
   /**
-   * Creates an empty cache.
+   * Creates an empty cache for a resource that belongs to the node's current swarm.
    *
-   * @param onWorkers whether a worker without access to the swarm's state creates the resource from
-   *     its local view, which has only its own tasks
+   * @param onWorkers whether the resource is also available on a worker node that cannot read the
+   *     swarm's state. The resource is then created from the worker's local view, which contains
+   *     only the worker's own tasks
    */
   public PerSwarm(NodeSeat seat, boolean onWorkers, Function<Swarm, T> maker) {
     this.seat = seat;

@@ -43,8 +43,10 @@ final class TlsJson {
   }
 
   /**
-   * Returns the {@code TLSInfo} for the root and issuer fingerprints that a node has reported. A
-   * fingerprint that matches none of the swarm's roots is omitted.
+   * Returns the Engine API's {@code TLSInfo} object for a node. The node reports only the
+   * fingerprints of its trusted root and of its certificate's issuer, so this method looks them up
+   * among the swarm's root certificates. If a fingerprint matches none of them, the corresponding
+   * fields are omitted.
    */
   ObjectNode of(NodeDescription.@Nullable Trust trust) {
     ObjectNode node = Json.object();

@@ -61,11 +61,12 @@ final class Installation {
   }
 
   /**
-   * Returns the program with a warning about the environment variables that the container image
-   * supports but its locally installed substitute ignores. The warning appears in this JVM's log
-   * and in the log of the task.
+   * Warns about environment variables that have no effect on {@code program}. The program is
+   * installed on this machine and runs in place of a container image, but does not support all of
+   * the image's variables. The warning appears in this JVM's log and in the log of the task.
    *
-   * @param names a regular expression that matches the names of the ignored variables
+   * @param names a regular expression that matches the names of the unsupported variables
+   * @return the program to run, which writes the warning to the task's log
    */
   static Program ignoring(Program program, String product, Map<String, String> env, String names) {
     List<String> ignored =

@@ -89,7 +89,9 @@ public record AddressSelection(
     String data = latest(now, NodeAddresses::dataAddress);
     boolean moves = !Objects.equals(advertise, named.advertise());
     if (moves && now.dataAddress() == null && Objects.equals(data, named.advertisedHost())) {
-      data = null; // The data path address follows the advertised address.
+      // Drops the saved address for task traffic. It was the same as the advertised address, which
+      // is changing, so it must change too.
+      data = null;
     }
     return new AddressSelection(
         inUse,

@@ -501,8 +501,9 @@ public final class ManagerPart implements AutoCloseable {
       learnManagers(view);
       warnOfSettings();
     }
-    // Passes the stored addresses to the Raft group on every run, because they apply again when an
-    // address that a manager has reported for itself expires.
+    // Passes the managers' stored addresses to the Raft group even if the state is unchanged. A
+    // manager can temporarily override its stored address by reporting another one. The stored
+    // address must take effect again when that override expires.
     managerNodes.forEach(this::learnPeer);
     autolock.poll();
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);

@@ -818,10 +818,12 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Closes the node as {@link #close(Duration)} does.
+   * Closes the node as {@link #close(Duration)} does, and also withdraws the job requests that
+   * {@code facade} still has queued.
    *
-   * @param facade the backend of the application's {@code Swarm} in a cluster with configured
-   *     members, whose calls go through this node; null if there is none
+   * @param facade the object behind the application's {@code Swarm}, which sends its calls through
+   *     this node. It exists in a cluster that is formed from a list of members, and is null
+   *     otherwise
    */
   public void close(Duration limit, @Nullable Host facade) {
     closed = true;

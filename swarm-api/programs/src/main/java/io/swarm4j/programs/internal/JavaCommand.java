@@ -95,8 +95,8 @@ final class JavaCommand {
             "-Djava.io.tmpdir=" + temporary,
             // Without this option, a JVM that is killed leaves a file in /tmp.
             "-XX:+PerfDisableSharedMem",
-            // Disable the address cache, which matches the TTL that the swarm's DNS server gives
-            // for tasks.
+            // Disables the JVM's DNS cache, because the swarm's DNS server gives the addresses of
+            // tasks a TTL of 0.
             "-Dsun.net.inetaddr.ttl=0",
             "-Dreactor.netty.native=false",
             "-Dvertx.disableDnsResolver=true"));

@@ -42,10 +42,12 @@ final class TaskPaths {
   }
 
   /**
-   * Creates the task's mounts, and adds the environment variables {@code SWARM_ROOT_DIR} and {@code
-   * SWARM_MOUNTS}, which give their locations on this machine. This method blocks.
+   * Creates the task's mounts on this machine. Also adds two variables to {@code env} that tell the
+   * program where to find them. {@code SWARM_ROOT_DIR} is the task's root folder, and {@code
+   * SWARM_MOUNTS} maps each mount target to its real path. This method blocks.
    *
-   * @param commands the scripts of the image's commands, keyed by container path
+   * @param commands the scripts that implement the image's commands, keyed by the path that each
+   *     command would have in a container
    */
   void prepare(Map<String, String> env, Map<String, Path> commands, List<String> dataFolders)
       throws IOException {

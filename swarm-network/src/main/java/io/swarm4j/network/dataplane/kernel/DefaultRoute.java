@@ -6,9 +6,11 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import java.util.List;
 
 /**
- * Sets the default route of a task on several networks to the network through which published ports
- * reach the task. The Docker Engine picks an arbitrary network, so a UDP reply could have a source
- * address that the client never sent to.
+ * Corrects the default route of a task that is on several networks. The route must use the network
+ * over which the task receives the traffic of its published ports.
+ *
+ * <p>The Docker Engine picks an arbitrary network for the default route. A UDP reply could then
+ * leave over another network, with a source address that the client does not expect.
  */
 final class DefaultRoute {
   private DefaultRoute() {}

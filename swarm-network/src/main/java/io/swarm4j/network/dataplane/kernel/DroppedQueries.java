@@ -18,7 +18,11 @@ final class DroppedQueries {
   private static final String ASKED = "asked";
   private static final String HEARD = "heard";
 
-  /** The names of the sets whose elements the kernel adds and expires automatically. */
+  /**
+   * The names of the two nftables sets that record the bridges from which DNS queries arrive, one
+   * before and one after the host's firewall. The kernel adds and expires their elements
+   * automatically.
+   */
   static final Set<String> SETS = Set.of(ASKED, HEARD);
 
   private static final int BEFORE_FILTERS = -1000;
@@ -46,9 +50,12 @@ final class DroppedQueries {
   }
 
   /**
-   * Returns a difference for each bridge whose DNS queries were all dropped during the last minute.
+   * Reports the network bridges for which the host's firewall has dropped all DNS queries during
+   * the last minute. Each result describes the firewall rule that is needed and the one that is in
+   * effect.
    *
-   * @param table the elements of the host's table, by set name
+   * @param table the contents of the host's nftables table, as the elements of each set by the
+   *     set's name
    */
   static List<Difference> differences(Map<String, Map<String, String>> table) {
     Set<String> dropped = bridges(table, ASKED);

@@ -112,9 +112,12 @@ final class HostDevices {
   }
 
   /**
-   * Enables loose reverse path filtering and the routing of loopback addresses on an overlay's
-   * bridge. A task on several networks may reply through any of its gateways, and the host connects
-   * to published ports from 127.0.0.1.
+   * Changes two kernel settings of an overlay network's bridge, so that the kernel does not drop
+   * valid packets.
+   *
+   * <p>Reverse path filtering is set to loose, because a task on several networks may reply through
+   * the gateway of any of them. The routing of loopback addresses is enabled, because the host
+   * connects to published ports from 127.0.0.1.
    */
   private void loosenRouting(Overlay overlay) {
     String settings = "/proc/sys/net/ipv4/conf/" + overlay.bridge();

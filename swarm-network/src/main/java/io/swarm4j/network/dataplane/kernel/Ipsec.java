@@ -187,7 +187,8 @@ final class Ipsec {
             commands.run(
                 namespace.command("nft", "-n", "list", "table", "ip", EncryptionTable.NAME), "");
       } catch (KernelException absent) {
-        // The table does not exist, so all marks are reported as missing.
+        // Continues with an empty listing, because the nftables table does not exist. The code
+        // below then reports the IPsec mark of every encrypted network as missing.
       }
       Set<String> marked = new HashSet<>();
       NftListing.read(listing).values().forEach(set -> marked.addAll(set.keySet()));

@@ -201,9 +201,12 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the kernel configuration for one container, combining all tasks that share its network
-   * namespace. Containers on the same networks share one list of virtual services, so that changes
-   * to the list are computed only once.
+   * Returns the kernel network configuration for one container. Several tasks can share the
+   * container's network namespace, and the configuration covers all of them.
+   *
+   * <p>The configuration lists the virtual addresses of the services that the container can reach.
+   * Containers on the same networks share one such list, so that changes to the list are computed
+   * only once.
    */
   private LocalTask container(State state, NetworkNamespace namespace, List<Task> tasks) {
     StringJoiner id = new StringJoiner("+");

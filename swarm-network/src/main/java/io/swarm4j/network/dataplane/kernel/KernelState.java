@@ -190,8 +190,8 @@ final class KernelState {
   }
 
   /**
-   * Adds optional rules to the host's table. If the kernel does not support them, logs the message
-   * {@code otherwise} and continues.
+   * Runs nft commands that add optional rules to the host's nftables table. If the kernel does not
+   * support the rules, logs the message {@code otherwise} instead of failing.
    */
   private void tryToAdd(List<String> part, String otherwise) {
     try {

@@ -19,11 +19,15 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the leader send a heartbeat early when a follower does not know the latest commit index.
+ * Makes the Raft leader send an early heartbeat to a follower that does not know the latest commit
+ * index.
  *
- * <p>Ratis wakes its gRPC appenders after a commit only if it also writes the commit index to the
- * log, which would double the syncs. Without this class, followers would apply the last entry of a
- * burst up to half an election timeout late.
+ * <p>A follower applies an entry only after a later message has told it that the entry is
+ * committed. After the last entry of a burst, that message is a regular heartbeat, which can take
+ * up to half an election timeout.
+ *
+ * <p>Ratis can notify followers immediately after a commit, but only if it also writes the commit
+ * index to the log. That would double the number of disk syncs.
  */
 public final class CommitNotifier implements AutoCloseable {
   /** Name of the Ratis parameter through which {@link Grpc} gets the notifier. */

@@ -105,7 +105,11 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
     };
   }
 
-  /** Schedules a probe of the leader's port after an AppendEntries stream has closed. */
+  /**
+   * Schedules a check of whether the leader's process has exited, which tests whether its port
+   * refuses connections. This method is called when the leader's Raft AppendEntries stream has
+   * closed.
+   */
   void broken() {
     Loop present = loop;
     if (present != null) {

@@ -78,12 +78,13 @@ public final class GuestRoutes {
     ObjectNode body = Json.object(call.request().body());
     List<Guests.Wish> wishes = wishes(body);
     if (wishes.isEmpty()) {
-      // No swarm network is requested, so this works even while the swarm is unavailable.
+      // Passes the request directly to the container engine, because the container needs no swarm
+      // network. This works even while the swarm is unavailable.
       return engine.answer(call);
     }
     ContainerAttachments.dropNameServerOfNode(
-        // Removes the node's DNS server, because the request may have been copied from another
-        // container's configuration.
+        // Removes the DNS server that this node adds to containers. The request contains that
+        // server if the client has copied the configuration of an existing container.
         body, body.path("Labels"));
     NodeSeat seat = access.seat();
     Guests.Place place =

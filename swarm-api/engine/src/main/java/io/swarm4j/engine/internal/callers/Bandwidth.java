@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Bandwidth {
   /**
-   * The number of unsent bytes of all scopes above which every scope with unsent bytes must wait. A
-   * single scope must already wait at half this amount.
+   * The limit on the response bytes that wait to be sent to the clients of all tenants together.
+   * Above this limit, every tenant that has unsent bytes must wait. A tenant must also wait if its
+   * own unsent bytes exceed half of the limit.
    */
   private static final long MAX_UNSENT = HeapShare.of(16, 4 << 20, 1 << 30);
 

@@ -21,8 +21,9 @@ final class OpenStreams {
   record Grant(Credential credential, Identity identity) {}
 
   /**
-   * Wraps a streamed or hijacking response so that {@code begun} receives the sink before the
-   * stream starts. A complete response is returned unchanged.
+   * Wraps a response so that the callback {@code begun} receives the response's output sink just
+   * before streaming starts. This applies to responses that stream their body or take over the
+   * connection. A response whose body is already complete is returned unchanged.
    */
   static Response observed(Response response, Consumer<Sink> begun) {
     if (response instanceof Response.Streamed streamed) {
@@ -66,7 +67,10 @@ final class OpenStreams {
     return new ArrayList<>(streams.keySet());
   }
 
-  /** Aborts all streams that were opened with the given credential and caller identity. */
+  /**
+   * Aborts all open streams that a caller has opened with the credential and the identity in {@code
+   * grant}.
+   */
   void abort(Grant grant) {
     Set<Sink> sinks;
     synchronized (this) {

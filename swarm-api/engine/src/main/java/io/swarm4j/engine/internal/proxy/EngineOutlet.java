@@ -135,8 +135,9 @@ public final class EngineOutlet implements Outlet {
   }
 
   /**
-   * Returns whether a volume request must be handled here, because it lists volumes or names a
-   * volume that the swarm tracks. This applies only on a manager that has a leader.
+   * Returns whether the swarm must answer a volume request itself, instead of proxying it to the
+   * container engine. That is the case if the request lists volumes, or reads or deletes a volume
+   * that the swarm tracks. Returns false if this node is not a manager or knows of no leader.
    */
   private boolean mayMeanSwarmVolumes(List<String> path, String method) {
     Swarm swarm = access.joined();

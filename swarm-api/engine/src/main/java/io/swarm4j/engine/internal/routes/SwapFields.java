@@ -31,7 +31,8 @@ final class SwapFields {
   private SwapFields() {}
 
   /**
-   * Returns the request body. For API versions before 1.52, the swap fields are treated as unknown.
+   * Returns the request body. API versions before 1.52 do not define the fields for swap memory. If
+   * the client uses such a version, these fields are handled like any other unknown field.
    */
   static Fields body(Call call) {
     return call.version().hasAdditionsOf(SINCE) ? call.body() : call.body().without(NAMES);
@@ -69,7 +70,8 @@ final class SwapFields {
    * version does not have these fields.
    */
   static byte[] forClient(Call call, byte[] json) {
-    // Lists are assembled from cached JSON, so parse them only if they may contain a swap field.
+    // Returns the JSON unchanged if the client supports the swap fields or if the JSON cannot
+    // contain any. The text search avoids parsing long lists, which are assembled from cached JSON.
     if (call.version().hasAdditionsOf(SINCE) || !new String(json, ISO_8859_1).contains("Swap")) {
       return json;
     }

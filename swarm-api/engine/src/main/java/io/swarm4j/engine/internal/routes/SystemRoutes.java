@@ -119,8 +119,8 @@ public final class SystemRoutes {
   }
 
   /**
-   * Returns the description of this node. A tenant has no node of its own, so it gets the
-   * description of any node in its view, which includes the platform.
+   * Returns the description of this node, which includes its platform. A tenant's client is not
+   * tied to a node, so it gets the description of an arbitrary node that the tenant can see.
    */
   private NodeDescription description() {
     Node self =

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * The file in which a member records its progress in forming a cluster, and the member list that it
- * used. A node that has swarm state but lacks this file counts as formed, so that its state is
- * never discarded.
+ * The file in which a manager saves how far it has got in forming a cluster with the other
+ * configured managers. The file also holds the list of managers that was used.
+ *
+ * <p>If a node has swarm state but this file is missing, the cluster is assumed to be completely
+ * formed. This ensures that the node's state is never discarded.
  *
  * @param directory the node's data directory
  */

@@ -114,9 +114,10 @@ public final class PeerSearch {
   }
 
   /**
-   * Checks that no second process with a manager's identity runs at the manager's former address.
-   * The result is true if the former address is unreachable, or if the process there reports the
-   * new addresses {@code now}.
+   * Checks whether a manager that reports a new address has really moved, and is not a duplicate of
+   * a process that still runs at the former address. This method calls the former address. The
+   * result is true if that address is unreachable. It is also true if the process there reports the
+   * same new addresses {@code now}, because one host may have both addresses.
    */
   public CompletionStage<Boolean> hasLeft(String former, ManageRequest now) {
     return call(HostPort.parse(former))

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Builds the messages that bring one worker node up to date with the {@link NetworkStateTable}.
  *
  * @param interest the part of the network state that the worker should have
- * @param resumable whether the worker understands the current format of {@link NetworkDelta}; an
- *     older worker gets all its objects again whenever its data plane must be rebuilt
+ * @param resumable whether the worker understands the current format of {@link NetworkDelta}. A
+ *     worker of an older version does not. It receives its whole part of the network state again
+ *     whenever its network configuration must be rebuilt
  */
 record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolean resumable) {
   /**
@@ -88,9 +89,13 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   /**
-   * Returns the updates to consider when the part of the network state that a worker node needs
-   * changes from {@code former}. These are the given updates, plus a no-op update for each
-   * unchanged object that the worker may now see differently.
+   * Returns the object updates that a worker node may need after its interest has changed. The
+   * interest is the part of the network state that the worker needs, and {@code former} is its
+   * previous value.
+   *
+   * <p>An object can enter or leave that part without being modified. The result therefore contains
+   * the given updates, plus a no-op update for each unmodified object that the worker may now see
+   * differently.
    */
   private Collection<Update> candidates(NetworkInterest former, List<Update> updates) {
     Set<NetworkId> differing = new HashSet<>(interest.topics());

@@ -257,7 +257,9 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /**
-   * Returns this machine's external addresses, and a check of whether a node is on another machine.
+   * Returns the information that the data plane needs to exchange traffic with the swarm's other
+   * machines. The result contains this machine's external addresses. It also contains a predicate
+   * that tests whether a node runs on another machine.
    */
   public Neighbours neighbours() {
     return new Neighbours(outside, this::isElsewhere);

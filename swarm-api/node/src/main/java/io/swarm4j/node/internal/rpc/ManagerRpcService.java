@@ -227,8 +227,8 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<Guests.Place> attach(Guests.Guest request) {
     NodeId caller = AuthInterceptor.CALLER.get().node();
-    // Generates the service id only once even if the transaction runs again, because the name of
-    // the service contains the id.
+    // Keeps the generated service id in case the transaction is retried. The service's name
+    // contains the id, so every attempt must use the same id.
     AtomicReference<@Nullable ServiceId> id = new AtomicReference<>();
     return chain.submit(
         tx -> {

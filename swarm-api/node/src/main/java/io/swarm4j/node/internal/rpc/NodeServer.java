@@ -135,8 +135,8 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server that offers only the {@link MeetService}, for a node with a member list that is
-   * not a manager yet.
+   * Starts a server that offers only the {@link MeetService}. A node uses this server while it is
+   * configured with a list of cluster members but has not become a manager yet.
    */
   public static NodeServer start(
       InetSocketAddress address, SslContext tls, GrpcEventLoops loops, MeetService members) {

@@ -45,8 +45,9 @@ public final class RemoteManagers implements Managers {
   private @Nullable StateChecksums checksums;
 
   /**
-   * The most recent connection to a manager. Its session resumes from the network state that {@code
-   * checksums} describes.
+   * The most recent connection to a manager. When it was opened, this node asked the manager to
+   * send only the network state that differs from {@code checksums}. Network state that arrives on
+   * an older connection is dropped.
    */
   private @Nullable Connection resumed;
 

@@ -51,7 +51,8 @@ public final class StateChecksums {
   }
 
   /**
-   * Adds the object with the given hash to the checksums, or removes it if it was already included.
+   * XORs an object's hash into the checksum of the object's bucket. The first call for a hash adds
+   * the object to the checksum, and a second call removes it again.
    */
   public void toggle(long hash) {
     sums[bucket(hash)] ^= hash & ~BUCKET_BITS;

@@ -106,8 +106,9 @@ public final class Datagrams {
     if (localhost && Sockets.hasBoundDatagrams(port)) {
       return placeOf(Addresses.OWN, port);
     }
-    // Do not redirect these datagrams. Requests from the machine or its load balancer have
-    // 127.0.0.1 as their sender, and the replies must go back there.
+    // Leaves the destination unchanged for multicast, and for localhost unless the datagram is a
+    // DNS query. Requests from this machine or its load balancer arrive from 127.0.0.1, so the
+    // replies must go to that address too.
     if (address.isMulticastAddress() || (localhost && port != DNS)) {
       return new InetSocketAddress(address, port);
     }

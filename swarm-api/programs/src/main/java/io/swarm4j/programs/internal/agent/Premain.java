@@ -26,8 +26,9 @@ public final class Premain {
   public static final String ALWAYS = "jdk/";
 
   /**
-   * The folder in the agent's jar that contains the instrumented JDK classes that are needed only
-   * if all tasks share 127.0.0.1.
+   * The folder in the agent's jar that contains the instrumented JDK classes for port mapping.
+   * These classes are installed only if all tasks share 127.0.0.1, because each port of a task must
+   * then be mapped to a port of that address.
    */
   public static final String MAPPED = "jdk-mapped/";
 
