@@ -22,6 +22,7 @@ final class CommittedItems {
   private Snapshot snapshot = Snapshot.NONE;
   private Snapshot nextSnapshot = Snapshot.NONE;
   private long nextFirst;
+  private boolean forgetsAll;
 
   /**
    * An item of the log. It is either an entry or, if {@code entry} is null, the start of a term.
@@ -80,6 +81,11 @@ final class CommittedItems {
     }
   }
 
+  /** Makes the next {@link #compact} forget all items. */
+  void forgetAllSoon() {
+    forgetsAll = true;
+  }
+
   private static void begin(SimulatedLog log, long term) {
     log.voter.term = term;
     log.replica().termBegan(term);
@@ -90,6 +96,10 @@ final class CommittedItems {
    * has passed. The items before the previous snapshot are then discarded.
    */
   void compact(SimulatedLog log) {
+    if (forgetsAll && log.voter.applied == end()) {
+      forgetsAll = false;
+      restore(log.replica().state(), log.voter.term);
+    }
     if (log.voter.applied == end() && log.voter.applied - nextFirst > SNAPSHOT_INTERVAL) {
       items.subList(0, (int) (nextFirst - first)).clear();
       first = nextFirst;

@@ -68,6 +68,7 @@ public final class Scenarios {
             ClusterStory.scenario(),
             FencesStory.scenario(),
             TransactionsStory.scenario(),
+            CallsStory.scenario(),
             releases(),
             tenants(),
             ClockStory.during(workloads()),

@@ -512,6 +512,10 @@ final class SimulatedConsensus {
                 }));
   }
 
+  void snapshotAtNextCommit() {
+    items.forgetAllSoon();
+  }
+
   void close() {
     election.cancel();
   }

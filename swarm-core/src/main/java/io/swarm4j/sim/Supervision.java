@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class Supervision {
 
   private final FencingInvariants fencing = new FencingInvariants(this::breach);
 
+  private final List<Consumer<Commit>> checkers = new ArrayList<>();
   private final WireRules wire;
   private ConvergenceInvariants claims;
   private @Nullable InvariantViolation violation;
@@ -120,6 +122,7 @@ final class Supervision {
           invariant.check(timed, text -> breach(invariant.name(), text));
         }
         claims.check(commit);
+        checkers.forEach(checker -> checker.accept(timed));
         SimulatedMembers members = cluster.membersIfAny();
         if (members != null) {
           members.workers().committed(commit);
@@ -223,6 +226,11 @@ final class Supervision {
     if (enabled) {
       fencing.starting(machine, container);
     }
+  }
+
+  /** Passes each further revision to a story's own checker once, with the true time. */
+  void onCommit(Consumer<Commit> checker) {
+    checkers.add(checker);
   }
 
   FencingInvariants fencing() {

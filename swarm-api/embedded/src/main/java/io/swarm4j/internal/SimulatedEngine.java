@@ -4,12 +4,14 @@ import io.swarm4j.Convergence;
 import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.assembly.internal.SimulatedApplication;
+import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.api.Registers;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.assembly.ReplicaBackend;
+import io.swarm4j.internal.assembly.StoryCallers;
 import io.swarm4j.internal.assembly.StoryPlatform;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
@@ -42,12 +44,14 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Supplies the simulator with the production reconcilers, admission rules and invariants. */
 public final class SimulatedEngine
     implements SimulatedParts,
         SimulatedApplication,
         SimulatedPlatform.Factory,
+        SimulatedCallers.Factory,
         RegisterClient.Factory {
   /**
    * The subnet of the simulated ingress network. It has room for a million tasks and does not
@@ -108,6 +112,11 @@ public final class SimulatedEngine
   public SimulatedPlatform start(
       Time time, Manager manager, Forwarder forwarder, ReadBarrier reads) {
     return new StoryPlatform(time, new ReplicaBackend(manager, forwarder, reads));
+  }
+
+  @Override
+  public SimulatedCallers callers(Time time, BiConsumer<String, String> breach) {
+    return new StoryCallers(time, breach, backend -> backend);
   }
 
   @Override

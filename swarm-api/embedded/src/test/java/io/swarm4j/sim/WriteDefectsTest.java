@@ -74,7 +74,7 @@ class WriteDefectsTest {
     }
   }
 
-  private abstract static class Defective implements StateAccess {
+  abstract static class Defective implements StateAccess {
     final ReplicaBackend sound;
 
     Defective(ReplicaBackend sound) {
@@ -119,7 +119,7 @@ class WriteDefectsTest {
    * A leader that commits simultaneous requests in one revision, even if they write the same
    * object.
    */
-  private static final class SharesRevisions extends Defective {
+  static final class SharesRevisions extends Defective {
     private final List<Held<?>> held = new ArrayList<>();
 
     SharesRevisions(ReplicaBackend sound) {

@@ -1,0 +1,214 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.Admission;
+import io.swarm4j.Program;
+import io.swarm4j.Records;
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.ReadBarrier;
+import io.swarm4j.assembly.internal.SimulatedCallers;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.records.RecordsApi;
+import io.swarm4j.internal.records.TransactCall;
+import io.swarm4j.model.Payload;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.State;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The programs of the simulator's story about calls. They report to {@link CallInvariants}. */
+public final class StoryCallers implements SimulatedCallers {
+  static final String ORDER = "order";
+  static final String LINE = "line";
+  static final String CHARGE = "charge";
+  static final String CLAIM = "claim";
+  static final String CURSOR = "cursor";
+
+  private static final String THE_ORDER = "o";
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Claims whose numbers differ by less are likely to be rivals. */
+  private static final int CLAIMS_PER_NAME = 8;
+
+  private final Time time;
+  private final CallInvariants invariants;
+  private final Function<ReplicaBackend, StateAccess> access;
+
+  /**
+   * Creates the callers of one swarm.
+   *
+   * @param access gives a program its access to a manager; tests plant defects here
+   */
+  public StoryCallers(
+      Time time, BiConsumer<String, String> breach, Function<ReplicaBackend, StateAccess> access) {
+    this.time = time;
+    this.invariants = new CallInvariants(breach);
+    this.access = access;
+  }
+
+  @Override
+  public Program start(Manager manager, Forwarder forwarder, ReadBarrier reads) {
+    return new Caller(new ReplicaBackend(manager, forwarder, reads));
+  }
+
+  @Override
+  public void committed(Commit commit) {
+    invariants.committed(commit);
+  }
+
+  @Override
+  public void atRest(View view) {
+    invariants.atRest(view);
+  }
+
+  static long holders(State state, String name) {
+    return state.records(CLAIM).stream()
+        .filter(claim -> CallInvariants.text(claim).equals(name))
+        .count();
+  }
+
+  private static void admitOneClaim(Admission.Request request) {
+    request
+        .after(Payload.class)
+        .map(value -> new String(value.bytes(), StandardCharsets.UTF_8))
+        .filter(name -> holders(request.state(), name) > 1)
+        .ifPresent(name -> request.refuse(name + " is taken"));
+  }
+
+  private static RecordsApi<String> records(Host host, String kind) {
+    return new RecordsApi<>(host, kind, Records.Codec.TEXT);
+  }
+
+  private final class Caller implements Program {
+    private final Loop loop = time.newLoop("caller");
+    private final Host host;
+
+    /** A review makes a follower catch up, so only the claims have a hook. */
+    private final Host hooked;
+
+    private final RecordsApi<String> orders;
+    private Runnable endWatch = () -> {};
+
+    Caller(ReplicaBackend backend) {
+      StateAccess state = access.apply(backend);
+      host =
+          new Host(
+              SwarmOptions.named("caller", time).build(), loop, state, backend, NetworkAccess.NONE);
+      SwarmOptions withHook =
+          SwarmOptions.named("caller", time)
+              .admission(List.of(StoryCallers::admitOneClaim))
+              .build();
+      hooked = new Host(withHook, loop, state, backend, NetworkAccess.NONE);
+      orders = records(host, ORDER);
+      watch();
+    }
+
+    @Override
+    public void act(Action action, int number) {
+      String id = Integer.toString(number);
+      switch (action) {
+        case CALL -> call(id);
+        case CALL_IN_ORDER -> {
+          invariants.calledInOrder(id);
+          call(id);
+        }
+        case RUN ->
+            expect(
+                id,
+                new JobsApi(host)
+                    .runAsync(CALLED_JOB, Map.of("id", id))
+                    .thenRun(() -> invariants.confirmed(id)));
+        case PUT_ORDER -> expect(id, orders.putting(THE_ORDER, id).start());
+        case REMOVE_ORDER -> expect(id, orders.removing(THE_ORDER).start());
+        case REPLACE_ORDER -> {
+          act(Action.REMOVE_ORDER, number);
+          act(Action.PUT_ORDER, number);
+        }
+        case ADD_LINE ->
+            expect(
+                id,
+                TransactCall.of(
+                        host,
+                        id,
+                        null,
+                        tx -> {
+                          tx.put(records(host, LINE), id, "tea").ownedBy(orders, THE_ORDER);
+                          tx.put(records(host, CHARGE), id, "3 euros");
+                        })
+                    .start());
+        case CLAIM ->
+            expect(
+                id, records(hooked, CLAIM).putting(id, "name " + number / CLAIMS_PER_NAME).start());
+        case WATCH -> watch();
+        case CANCELLED_WRITE -> cancelWrite(id);
+      }
+    }
+
+    private void call(String id) {
+      expect(
+          id,
+          new JobsApi(host)
+              .callAsync(CALLED_JOB, Map.of("id", id), CALL_TIMEOUT)
+              .thenRun(() -> invariants.confirmed(id)));
+    }
+
+    private void expect(String id, CompletionStage<?> result) {
+      var unused =
+          result.whenComplete(
+              (value, failure) -> {
+                if (failure != null) {
+                  invariants.failed(id, Waiting.cause(failure));
+                }
+              });
+    }
+
+    /** A leader's write is in its log at once, so only a follower can take a write back. */
+    private void cancelWrite(String id) {
+      if (!host.state().isLeading()) {
+        CompletableFuture<Long> write =
+            records(host, CURSOR).putting(id, id).start().toCompletableFuture();
+        loop.schedule(
+            Duration.ofSeconds(1),
+            () -> {
+              if (write.cancel(false)) {
+                invariants.cancelled(id);
+              }
+            });
+      }
+    }
+
+    private void watch() {
+      endWatch.run();
+      CallInvariants.Watch listener = invariants.newWatch();
+      AutoCloseable watch = orders.watch(listener);
+      endWatch =
+          () -> {
+            listener.end();
+            Closeables.quietly(watch);
+          };
+    }
+
+    @Override
+    public void close() {
+      endWatch.run();
+      host.release();
+      hooked.release();
+      loop.close();
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package io.swarm4j.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.assembly.internal.RequestContext;
+import io.swarm4j.assembly.internal.RequestReceipts;
+import io.swarm4j.assembly.internal.SimulatedCallers;
+import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.api.CallQueue;
+import io.swarm4j.internal.assembly.CallInvariants;
+import io.swarm4j.internal.assembly.ReplicaBackend;
+import io.swarm4j.internal.assembly.StoryCallers;
+import io.swarm4j.internal.records.Receipts;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.JobScheduler;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.time.Ids;
+import io.swarm4j.time.Time;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The checker of the story about calls finds each of these planted defects. */
+@Tag("slow")
+class CallDefectsTest {
+  private static final int SEEDS = 60;
+
+  @Test
+  void aReceiptThatIsNotKeptIsFound() {
+    assertFound(
+        CallInvariants.AT_MOST_ONCE,
+        backend -> backend,
+        sound -> sound instanceof Receipts ? new DeletesReceipts() : sound);
+  }
+
+  @Test
+  void aQueueThatServesTheNewestCallFirstIsFound() {
+    assertFound(
+        CallInvariants.IN_ORDER,
+        backend -> backend,
+        sound -> sound instanceof CallQueue ? new ServesNewestFirst() : sound);
+  }
+
+  @Test
+  void anOwnerThatIsNotValidatedIsFound() {
+    assertFound(CallInvariants.OWNERS, ValidatesNoReads::new);
+  }
+
+  @Test
+  void aHookWhoseReadsAreNotValidatedIsFound() {
+    assertFound(CallInvariants.HOOKS, ValidatesNoReads::new);
+  }
+
+  @Test
+  void aWriteThatOutlivesItsCallIsFound() {
+    assertFound(
+        CallInvariants.CANCELLED,
+        sound ->
+            new Forwarding(sound) {
+              @Override
+              public <T> CompletionStage<T> submit(
+                  RequestContext context, Function<Transaction, T> request) {
+                return sound.submit(RequestContext.capture(context.time()), request);
+              }
+            });
+  }
+
+  @Test
+  void aWatchWithoutAReadBarrierIsFound() {
+    assertFound(
+        CallInvariants.CURRENT_WATCH,
+        sound ->
+            new Forwarding(sound) {
+              @Override
+              public CompletionStage<?> caughtUp() {
+                return CompletableFuture.completedFuture(null);
+              }
+            });
+  }
+
+  @Test
+  void aRemovalThatSharesItsRevisionIsFound() {
+    assertFound(CallInvariants.REMOVALS, WriteDefectsTest.SharesRevisions::new);
+  }
+
+  @Test
+  void aWatchThatEndsSilentlyIsFound() {
+    assertFound(
+        CallInvariants.COMPLETE_WATCH,
+        sound ->
+            new Forwarding(sound) {
+              @Override
+              public AutoCloseable follow(
+                  long after, Executor executor, ChangeFeed.Listener listener) {
+                AtomicInteger deliveries = new AtomicInteger();
+                return sound.follow(
+                    after,
+                    work -> {
+                      if (deliveries.incrementAndGet() <= 3) {
+                        executor.execute(work);
+                      }
+                    },
+                    listener);
+              }
+            });
+  }
+
+  @Test
+  void aSchedulerThatTrustsTheLeadersClockIsFound() {
+    assertFound(
+        CallInvariants.SCHEDULES,
+        backend -> backend,
+        sound -> sound instanceof JobScheduler ? new TrustsItsClock(sound) : sound);
+  }
+
+  private static void assertFound(String invariant, Function<ReplicaBackend, StateAccess> access) {
+    assertFound(invariant, access, sound -> sound);
+  }
+
+  private static void assertFound(
+      String invariant,
+      Function<ReplicaBackend, StateAccess> access,
+      UnaryOperator<Reconciler> component) {
+    Simulation simulation =
+        new Simulation(new Engine(invariant, access, component), CallsStory.scenario());
+
+    assertThat(
+            LongStream.rangeClosed(1, SEEDS)
+                .mapToObj(seed -> simulation.run(seed).violation())
+                .filter(Objects::nonNull)
+                .findFirst())
+        .hasValueSatisfying(found -> assertThat(found.invariant()).isEqualTo(invariant));
+  }
+
+  /** Reports only one of the story's invariants, because a defect can break several. */
+  private record Engine(
+      String invariant,
+      Function<ReplicaBackend, StateAccess> access,
+      UnaryOperator<Reconciler> component)
+      implements SimulatedParts, SimulatedCallers.Factory {
+    @Override
+    public List<? extends Reconciler> components() {
+      return new SimulatedEngine().components().stream().map(component).toList();
+    }
+
+    @Override
+    public void bootstrap(Transaction tx, Ids ids) {
+      new SimulatedEngine().bootstrap(tx, ids);
+    }
+
+    @Override
+    public boolean readmits(State newest, StoreObject written) {
+      return new SimulatedEngine().readmits(newest, written);
+    }
+
+    @Override
+    public SimulatedCallers callers(Time time, BiConsumer<String, String> breach) {
+      return new StoryCallers(
+          time,
+          (broken, text) -> {
+            if (broken.equals(invariant)) {
+              breach.accept(broken, text);
+            }
+          },
+          access);
+    }
+  }
+
+  private static class Forwarding extends WriteDefectsTest.Defective {
+    Forwarding(ReplicaBackend sound) {
+      super(sound);
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+      return sound.submit(context, request);
+    }
+  }
+
+  /** A follower sends neither its reads nor the premises that the request's result states. */
+  private static final class ValidatesNoReads extends Forwarding {
+    ValidatesNoReads(ReplicaBackend sound) {
+      super(sound);
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+      return sound
+          .submit(context, tx -> Optional.of(ReadSet.unrecorded(tx, () -> request.apply(tx))))
+          .thenApply(Optional::get);
+    }
+  }
+
+  private abstract static class Planted implements Reconciler {
+    @Override
+    public void begin(Control control, Transaction tx) {}
+
+    @Override
+    public void end() {}
+  }
+
+  /** No receipt reaches the log, so only the memory of managers and the kept runs remain. */
+  private static final class DeletesReceipts extends Planted {
+    @Override
+    public void reconcile(List<Change> changes, Transaction tx) {
+      tx.records(RequestReceipts.OF_WRITES).forEach(receipt -> tx.delete(receipt.id()));
+    }
+  }
+
+  /** Shows a new queue the tickets in the reverse order in each round. */
+  private static final class ServesNewestFirst extends Planted {
+    @Override
+    public void reconcile(List<Change> changes, Transaction tx) {
+      Service job = tx.serviceNamed(SimulatedCallers.CALLED_JOB);
+      if (job != null) {
+        new CallQueue()
+            .reconcile(
+                CallQueue.tickets(tx, job).stream()
+                    .sorted(Comparator.comparingLong(ticket -> -ticket.meta().version()))
+                    .map(ticket -> new Change(null, ticket))
+                    .toList(),
+                tx);
+      }
+    }
+  }
+
+  /** Hides the votes of the other clocks from the scheduler. */
+  private record TrustsItsClock(Reconciler sound) implements Reconciler {
+    @Override
+    public void begin(Control control, Transaction tx) {
+      InvocationHandler plain = (proxy, method, arguments) -> method.invoke(control, arguments);
+      sound.begin(
+          (Control)
+              Proxy.newProxyInstance(
+                  Control.class.getClassLoader(), new Class<?>[] {Control.class}, plain),
+          tx);
+    }
+
+    @Override
+    public void reconcile(List<Change> changes, Transaction tx) {
+      sound.reconcile(changes, tx);
+    }
+
+    @Override
+    public void end() {
+      sound.end();
+    }
+  }
+}

@@ -1,0 +1,269 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.SimulatedCallers;
+import io.swarm4j.assembly.internal.SimulatedCallers.Action;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Programs beside all managers call jobs, write records with owners, watch them and cancel writes.
+ * Meanwhile answers get lost, followers lag and install snapshots, managers restart, and one clock
+ * is wrong. The faults come in episodes that do not overlap.
+ */
+final class CallsStory extends Story {
+  private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
+  private static final List<Action> ANY_TIME =
+      List.of(
+          Action.CALL,
+          Action.RUN,
+          Action.PUT_ORDER,
+          Action.REMOVE_ORDER,
+          Action.REPLACE_ORDER,
+          Action.ADD_LINE,
+          Action.CLAIM,
+          Action.WATCH);
+  private static final int EPISODES = 6;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration BETWEEN_EPISODES = Duration.ofSeconds(15);
+
+  /** Longer than the timeout of a call. */
+  private static final Duration TO_RECOVER = Duration.ofMinutes(6);
+
+  private int numbers;
+
+  /** A plan is played again on a new swarm when it is shrunk. */
+  private @Nullable Run run;
+
+  private CallsStory(Plan plan, Chance chance) {
+    super(plan, chance);
+  }
+
+  static Scenario scenario() {
+    return new Scenario(
+        "calls",
+        "calls, owners, hooks, watches and cancelled writes under lost answers, snapshots, restarts and a wrong clock",
+        swarm ->
+            swarm
+                .workers(1)
+                .image(SimulatedCallers.CALLED_JOB, SimulatedImage.exits(Duration.ofSeconds(1), 0)),
+        (plan, chance) -> new CallsStory(plan, chance).write());
+  }
+
+  private void write() {
+    ServiceSpec job =
+        ServiceSpec.of(SimulatedCallers.CALLED_JOB, SimulatedCallers.CALLED_JOB)
+            .withMode(new ServiceMode.ReplicatedJob(1, 1));
+    create(
+        job.withJob(
+            JobPolicy.builder()
+                .onRequest(true)
+                .required(Set.of("id"))
+                .concurrentRuns(2)
+                .keepRuns(1)
+                .build()));
+    plan.at(at, "programs start beside the managers", this::on);
+    for (int i = 0; i < EPISODES; i++) {
+      at = at.plus(BETWEEN_EPISODES);
+      switch (chance.nextInt(6)) {
+        case 0, 1 -> loseAnswers();
+        case 2 -> cancelWrite();
+        case 3 -> wrongClock(job);
+        default -> anyFault();
+      }
+    }
+    at = at.plus(TO_RECOVER);
+    for (int i = 0; i < 8; i++) {
+      act(at.plusMillis(200L * i), any(MANAGERS), Action.CALL_IN_ORDER);
+    }
+    plan.at(at.plusMinutes(1), "check the programs at rest", c -> on(c).finish());
+  }
+
+  /** A manager sends requests and receives nothing, while the others continue without it. */
+  private void loseAnswers() {
+    String deaf = any(MANAGERS);
+    List<String> others = MANAGERS.stream().filter(name -> !name.equals(deaf)).toList();
+    act(at, deaf, Action.PUT_ORDER);
+    at = at.plusSeconds(1);
+    Duration end = at.plusSeconds(chance.withProbability(0.2) ? 200 : 16 + chance.nextInt(12));
+    act(at, deaf, any(List.of(Action.CALL, Action.RUN)));
+    plan.during(
+        at.plusNanos(1_000), end, InjectedFault.deafness(deaf)); // The request is on its way.
+
+    act(at.plusMillis(10), others.get(0), Action.REMOVE_ORDER);
+    for (Action action : List.of(Action.CALL, Action.ADD_LINE, Action.WATCH)) {
+      act(at.plusMillis(100 + chance.nextInt(100)), deaf, action);
+    }
+    for (int i = 0; i < 4; i++) {
+      act(at.plusSeconds(2 + i), any(others), Action.CALL);
+    }
+    burst(at.plusSeconds(3));
+    if (chance.withProbability(0.8)) {
+      snapshot(at.plusSeconds(8), others.get(0));
+    }
+    if (chance.withProbability(0.6)) {
+      others.forEach(
+          name -> plan.during(at.plusSeconds(10), at.plusSeconds(11), InjectedFault.kill(name)));
+    }
+    at = end;
+  }
+
+  private void cancelWrite() {
+    String cutOff = any(MANAGERS);
+    act(at, cutOff, Action.PUT_ORDER);
+    at = at.plusSeconds(1);
+    Duration end = at.plusSeconds(3 + chance.nextInt(15));
+    plan.during(at, end, InjectedFault.isolation(cutOff));
+    act(at.plusMillis(10), cutOff, Action.CANCELLED_WRITE);
+    burst(at.plusSeconds(1));
+    at = end;
+  }
+
+  /** One manager is down, and the two others restart while one of them has a wrong clock. */
+  private void wrongClock(ServiceSpec job) {
+    int down = chance.nextInt(MANAGERS.size());
+    String wrong = MANAGERS.get((down + 1) % MANAGERS.size());
+    String right = MANAGERS.get((down + 2) % MANAGERS.size());
+    JobSchedule schedule =
+        new JobSchedule(
+            "*/10 * * * * *",
+            "UTC",
+            JobSchedule.MissedRuns.RUN_ONCE,
+            JobSchedule.Concurrency.FORBID);
+    create(
+        job.withName(SimulatedCallers.SCHEDULED_JOB)
+            .withJob(JobPolicy.builder().schedule(schedule).build()));
+    at = at.plusSeconds(2);
+    Duration end = at.plusSeconds(45);
+    plan.during(at, end, InjectedFault.kill(MANAGERS.get(down)));
+    plan.during(
+        at,
+        end,
+        InjectedFault.clockSkew(wrong, Duration.ofSeconds(any(List.of(-3600, -20, 20, 3600)))));
+    for (String name : List.of(wrong, right)) {
+      plan.during(at.plusSeconds(20), at.plusSeconds(21), InjectedFault.kill(name));
+    }
+    burst(at.plusSeconds(30));
+    at =
+        end.plusSeconds(
+            30); // The swarm believes a clock that was set back only after some heartbeats.
+    plan.at(at, "remove the schedule", c -> Users.remove(c, SimulatedCallers.SCHEDULED_JOB));
+  }
+
+  private void anyFault() {
+    String manager = any(MANAGERS);
+    Duration from = at.plusMillis(chance.nextInt(30));
+    Duration end = from.plusMillis(100 + chance.nextInt(15_000));
+    plan.during(
+        from,
+        end,
+        any(
+            List.of(
+                InjectedFault.leaderLoss(),
+                InjectedFault.leadershipLoss(),
+                InjectedFault.kill(manager),
+                InjectedFault.muteness(manager),
+                InjectedFault.slowDisk(manager, Duration.ofMillis(300)))));
+    burst(at);
+    burst(at.plusMillis(chance.nextInt(3_000)));
+    snapshot(chance.between(from, end), any(MANAGERS));
+    at = end;
+  }
+
+  private void burst(Duration from) {
+    MANAGERS.forEach(name -> act(from, name, Action.CLAIM));
+    for (int i = 0; i < 8; i++) {
+      act(from.plusMillis(chance.nextInt(40)), any(MANAGERS), any(ANY_TIME));
+    }
+  }
+
+  private void snapshot(Duration when, String writer) {
+    plan.at(when, "the log is cut off at the next commit", SimulatedCluster::snapshotAtNextCommit);
+    act(when, writer, Action.PUT_ORDER);
+  }
+
+  private void act(Duration when, String manager, Action action) {
+    int number = ++numbers;
+    plan.at(
+        when, action + " " + number + " at " + manager, c -> on(c).act(manager, action, number));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // this very swarm
+  private Run on(SimulatedCluster cluster) {
+    if (run == null || run.cluster != cluster) {
+      run = new Run(cluster);
+      run.poll();
+    }
+    return run;
+  }
+
+  /** Starts and ends the programs of one swarm with their managers. */
+  private static final class Run {
+    private final SimulatedCluster cluster;
+    private final @Nullable SimulatedCallers callers;
+    private final Map<Forwarder, SimulatedCallers.Program> programs = new LinkedHashMap<>();
+    private boolean finished;
+
+    Run(SimulatedCluster cluster) {
+      this.cluster = cluster;
+      this.callers =
+          cluster.options().parts() instanceof SimulatedCallers.Factory factory
+              ? factory.callers(cluster.time(), cluster.supervision()::breach)
+              : null;
+      if (callers != null) {
+        cluster.supervision().onCommit(callers::committed);
+      }
+    }
+
+    void poll() {
+      if (!finished) {
+        followManagers();
+        cluster.users().schedule(POLL_INTERVAL, this::poll);
+      }
+    }
+
+    private void followManagers() {
+      Map<Forwarder, SimulatedCallers.Program> gone = new LinkedHashMap<>(programs);
+      for (String name : MANAGERS) {
+        SimulatedMachine machine = cluster.machine(name);
+        Forwarder forwarder = machine.forwarder;
+        if (callers != null
+            && forwarder != null
+            && machine.manager != null
+            && gone.remove(forwarder) == null) {
+          programs.put(
+              forwarder,
+              callers.start(machine.manager, forwarder, Objects.requireNonNull(machine.reads)));
+        }
+      }
+      gone.values().forEach(SimulatedCallers.Program::close);
+      programs.keySet().removeAll(gone.keySet());
+    }
+
+    void act(String manager, Action action, int number) {
+      SimulatedCallers.Program program = programs.get(cluster.machine(manager).forwarder);
+      if (program != null) {
+        program.act(action, number);
+      }
+    }
+
+    void finish() {
+      if (callers != null) {
+        callers.atRest(cluster.view());
+      }
+      finished = true;
+      programs.values().forEach(SimulatedCallers.Program::close);
+      programs.clear();
+    }
+  }
+}
