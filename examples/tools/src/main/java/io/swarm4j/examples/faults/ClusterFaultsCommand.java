@@ -66,8 +66,9 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
       return 1;
     }
     System.out.println(
-        "passed: no singleton or shard ran twice at once, no shard stayed without a worker, and no"
-            + " scheduled run was lost or duplicated");
+        "passed: no singleton or shard ran twice at once, no shard stayed without a worker, no"
+            + " scheduled run was lost or duplicated, no call ran twice, no interrupted write was"
+            + " applied late, and no watch fell behind");
     new DataFolder(directory).close();
     return 0;
   }

@@ -112,6 +112,7 @@ final class ClusterRun implements AutoCloseable {
         Action action = actions.get(random.nextInt(actions.size()));
         log.accept(done + 1 + ": " + strike(kinds.get(done % kinds.size()), action));
         cluster.awaitShares();
+        cluster.awaitWatches();
       }
       Instant end = Instant.now();
       cluster.await("the scheduled runs until " + end, () -> cluster.resource().hasRunSince(end));
@@ -120,6 +121,7 @@ final class ClusterRun implements AutoCloseable {
     }
     found.addAll(cluster.violations());
     log.accept(cluster.resource().report());
+    log.accept(cluster.ledger().report());
     log.accept(timely + " of " + takeovers + " takeovers were within the failover time");
     return found;
   }
@@ -179,6 +181,7 @@ final class ClusterRun implements AutoCloseable {
     discard(first);
     discard(second);
     cluster.resource().restored(backedUp, Instant.now());
+    cluster.ledger().restored();
     cluster.restart(first, backup);
     cluster.restart(second);
   }

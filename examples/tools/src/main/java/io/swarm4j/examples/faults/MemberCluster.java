@@ -53,6 +53,7 @@ public final class MemberCluster implements AutoCloseable {
   private final boolean[] newSecret = new boolean[MEMBERS];
   private final boolean[] longerList = new boolean[MEMBERS];
   private final FencedResource resource;
+  private final CallLedger ledger = new CallLedger();
 
   /**
    * Creates a cluster of test applications without starting it. Each application declares a
@@ -104,7 +105,10 @@ public final class MemberCluster implements AutoCloseable {
         name,
         addresses.get(number - 1),
         network == null ? List.of() : network.add(number),
-        line -> resource.handle(name, line));
+        line -> {
+          resource.handle(name, line);
+          ledger.handle(name, line);
+        });
   }
 
   /**
@@ -204,7 +208,20 @@ public final class MemberCluster implements AutoCloseable {
     return resource;
   }
 
-  /** Starts a member with its current settings, killing it first if it is still running. */
+  CallLedger ledger() {
+    return ledger;
+  }
+
+  /** Waits until the watch of every member has reported a write that begins from now on. */
+  void awaitWatches() throws InterruptedException {
+    Instant now = Instant.now();
+    for (int number = 1; number <= MEMBERS; number++) {
+      String member = name(number);
+      await("the watch of " + member, () -> ledger.hasSeenSince(member, now));
+    }
+  }
+
+  /** Starts a member that has ended. */
   public void restart(int number) throws IOException {
     restart(number, List.of());
   }
@@ -357,7 +374,7 @@ public final class MemberCluster implements AutoCloseable {
    * or a scheduled run that was lost or duplicated.
    */
   public List<String> violations() {
-    return resource.violations();
+    return Stream.concat(resource.violations().stream(), ledger.violations().stream()).toList();
   }
 
   @Override

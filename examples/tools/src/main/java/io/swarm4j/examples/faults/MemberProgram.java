@@ -69,6 +69,7 @@ final class MemberProgram {
       Thread watch = new Thread(MemberProgram::reportPauses, "pauses");
       watch.setDaemon(true);
       watch.start();
+      MemberClients.start(node.swarm(), args[1]);
     }
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
     try (BufferedReader in =
@@ -93,6 +94,7 @@ final class MemberProgram {
             .customize("consume", spec -> spec.withEnv("RELEASE", version));
     if (pause > 0) {
       workers.scheduled("report", "*/" + period + " * * * * *", MemberProgram::report);
+      workers.job(MemberClients.JOB, List.of("id"), MemberClients::pay);
     }
     return workers.build();
   }

@@ -1,0 +1,163 @@
+package io.swarm4j.examples.faults;
+
+import io.swarm4j.Call;
+import io.swarm4j.Records;
+import io.swarm4j.Swarm;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The clients in a {@link MemberProgram}. They call a job, write records with an owner, watch a
+ * record, and interrupt the writes that take long. They print what they observe, and {@link
+ * CallLedger} checks these lines.
+ */
+final class MemberClients {
+  static final String JOB = "pay";
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+
+  /** Makes the log grow, so that a member that was away needs a snapshot. */
+  private static final String BALLAST = "x".repeat(32_000);
+
+  private final Swarm swarm;
+  private final String name;
+  private final Records<String> cursors;
+  private final Records<String> orders;
+  private final Records<String> lines;
+  private final Records<String> charges;
+
+  private MemberClients(Swarm swarm, String name) {
+    this.swarm = swarm;
+    this.name = name;
+    this.cursors = swarm.records("cursor", Records.Codec.TEXT);
+    this.orders = swarm.records("order", Records.Codec.TEXT);
+    this.lines = swarm.records("line", Records.Codec.TEXT);
+    this.charges = swarm.records("charge", Records.Codec.TEXT);
+  }
+
+  /** Starts the clients. They run until the process ends. */
+  static void start(Swarm swarm, String member) {
+    MemberClients clients = new MemberClients(swarm, member);
+    clients.watch();
+    repeat("calls", clients::call);
+    repeat("orders", clients::order);
+    repeat("cursor", clients::moveCursor);
+  }
+
+  /** The code of the job. */
+  static String pay(Call call) {
+    System.out.println("paid " + call.parameter("id") + " " + call.key());
+    return call.parameter("id");
+  }
+
+  private interface Step {
+    void run() throws InterruptedException;
+  }
+
+  private static void repeat(String name, Step step) {
+    Thread thread =
+        new Thread(
+            () -> {
+              try {
+                while (true) {
+                  attempt(step);
+                  Thread.sleep(PAUSE.toMillis());
+                }
+              } catch (InterruptedException stop) {
+                Thread.currentThread().interrupt();
+              }
+            },
+            name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void attempt(Step step) throws InterruptedException {
+    try {
+      step.run();
+    } catch (SwarmException expected) {
+      System.out.println("failed " + expected.getClass().getSimpleName());
+    }
+  }
+
+  /** Returns a unique value that contains the current time. */
+  private String newId() {
+    return name + "@" + Instant.now();
+  }
+
+  private void watch() {
+    System.out.println("watching " + Instant.now());
+    cursors.watch(
+        (record, value) -> {
+          value.ifPresent(id -> System.out.println("seen " + id));
+          if (ThreadLocalRandom.current().nextInt(100) == 0) {
+            throw new LinkageError("a listener fails on purpose; its watch has to continue");
+          }
+        });
+    swarm.watchEvents((event, after) -> checkLine(after));
+  }
+
+  /** A charge and its line are written together, so they have the same revision. */
+  private void checkLine(View after) {
+    StoredRecord charge = after.record(RecordId.of("", charges.kind(), name));
+    if (charge != null
+        && charge.meta().version() == after.revision()
+        && after.record(RecordId.of("", lines.kind(), name)) == null) {
+      System.out.println("half " + after.revision());
+    }
+  }
+
+  private void call() {
+    String id = newId();
+    if (ThreadLocalRandom.current().nextBoolean()) {
+      System.out.println(
+          "answered " + id + " " + swarm.jobs().call(JOB, Map.of("id", id), CALL_TIMEOUT));
+    } else {
+      swarm.jobs().run(JOB, Map.of("id", id));
+    }
+  }
+
+  private void order() {
+    String id = newId();
+    switch (ThreadLocalRandom.current().nextInt(3)) {
+      case 0 -> orders.put("order", id + BALLAST);
+      case 1 -> orders.remove("order");
+      default ->
+          swarm.transact(
+              id,
+              tx -> {
+                tx.put(lines, name, id).ownedBy(orders, "order");
+                tx.put(charges, name, id);
+              });
+    }
+  }
+
+  /** Writes the shared cursor, and interrupts the write if it has not returned after a pause. */
+  private void moveCursor() throws InterruptedException {
+    String id = newId();
+    Thread writer =
+        new Thread(
+            () -> {
+              try {
+                cursors.put("cursor", id);
+                System.out.println("confirmed " + id + " " + Instant.now());
+              } catch (SwarmException failed) {
+                if (Thread.currentThread().isInterrupted()) {
+                  System.out.println("interrupted " + id + " " + Instant.now());
+                }
+              }
+            },
+            "cursor writer");
+    writer.start();
+    writer.join(PAUSE.toMillis());
+    writer.interrupt();
+    writer.join();
+  }
+}
