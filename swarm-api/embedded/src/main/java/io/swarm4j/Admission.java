@@ -118,7 +118,13 @@ public interface Admission {
      */
     Map<String, String> parameters();
 
-    /** {@return the state of the whole swarm, with all scopes, as it would be after the request} */
+    /**
+     * Returns the state of the whole swarm, with all scopes, as it would be after the request. If
+     * something that the hook reads from it changes before the request commits, the hook is called
+     * again.
+     *
+     * @return an immutable view
+     */
     View state();
 
     /**

@@ -18,7 +18,10 @@ import java.util.Optional;
 public interface Call extends Lease {
 
   /**
-   * {@return the number of the run, which stays the same if the run is repeated on another member}
+   * Returns the number of the run, which stays the same if the run is repeated on another member.
+   * Use {@link #key} as an idempotency key, because a number can recur.
+   *
+   * @return a positive number
    */
   int run();
 
