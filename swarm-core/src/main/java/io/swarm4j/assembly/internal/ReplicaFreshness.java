@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * copy is current. This class is confined to the manager's loop.
  */
 final class ReplicaFreshness {
-  private static final Duration MAX_AGE = RequestReceipts.WRITE_RETENTION.dividedBy(2);
+  /** A replica of this age stays above the horizon for as long as a request is retried. */
+  private static final Duration MAX_AGE =
+      RequestReceipts.WRITE_RETENTION.minus(RequestContext.TIMEOUT);
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final Loop loop;
