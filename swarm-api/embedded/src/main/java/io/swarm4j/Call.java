@@ -33,7 +33,10 @@ public interface Call extends Lease {
    * identified by its due time, so it keeps its key when a restore makes the schedule repeat it.
    *
    * <pre>{@code
-   * workers.job("pay", List.of("bill"), call -> bank.pay(call.parameter("bill"), call.key()));
+   * Map<String, String> payments = new ConcurrentHashMap<>();
+   * Workers.builder()
+   *     .job("pay", List.of("bill"), call ->
+   *         payments.computeIfAbsent(call.key(), key -> "paid " + call.parameter("bill")));
    * }</pre>
    *
    * @return printable ASCII text of at most 64 characters

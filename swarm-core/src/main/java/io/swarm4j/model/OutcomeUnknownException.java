@@ -9,9 +9,9 @@ package io.swarm4j.model;
  *
  * <pre>{@code
  * try {
- *   swarm.jobs().call("pay", Map.of("bill", bill), Duration.ofMinutes(10));
+ *   swarm.jobs().call("pay", Map.of("bill", "4711"), Duration.ofMinutes(10));
  * } catch (OutcomeUnknownException unknown) {
- *   askTheBankAbout(bill);
+ *   System.err.println("Check whether bill 4711 was paid: " + unknown.getMessage());
  * }
  * }</pre>
  *
