@@ -213,7 +213,10 @@ public interface Faults {
     return List.of();
   }
 
-  /** The traffic between two sides, in both directions. */
+  /**
+   * The network traffic in both directions between two nodes, services or slots, into which faults
+   * can be injected. Obtain an instance from {@link Faults#between}.
+   */
   interface Link {
 
     /**

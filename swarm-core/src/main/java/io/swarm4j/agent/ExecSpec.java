@@ -45,8 +45,8 @@ public record ExecSpec(
     implements ExecSpecBuilder.With {
 
   /**
-   * Creates a spec that runs the command, rather than listing the task's processes. The component
-   * {@code processes} is false.
+   * Creates a spec for running a command in a task. This constructor sets {@code processes} to
+   * false, so the spec is not a request to list the task's processes.
    */
   public ExecSpec(
       List<String> command,

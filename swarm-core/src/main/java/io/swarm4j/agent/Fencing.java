@@ -154,8 +154,9 @@ final class Fencing {
   }
 
   /**
-   * Returns the cause with which a task must be stopped if its lease has expired, and null
-   * otherwise.
+   * Returns the cause for stopping a task whose lease has expired. The lease is the task's
+   * time-limited permission to run without contact with a leader. Returns null if the task has no
+   * lease, or if its lease is still valid.
    */
   @Nullable StopCause expiry(TaskRun run) {
     Guard guard = guards.get(run);

@@ -53,7 +53,9 @@ final class TaskStreams {
   void handle(long id, ToTask part) {
     OpenStream stream = open.get(id);
     if (part instanceof ToTask.Open begin) {
-      if (stream == null) { // Ignores the message as a duplicate if the stream already exists.
+      // Opens the stream only if its id is new. A second Open message for the same id is a
+      // duplicate, and is ignored.
+      if (stream == null) {
         open(id, begin);
       }
     } else if (stream == null) {

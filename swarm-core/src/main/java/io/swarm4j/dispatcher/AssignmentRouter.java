@@ -220,8 +220,8 @@ final class AssignmentRouter {
   }
 
   /**
-   * Sends the current assignment of a task to its node again, unless the task's stop is being
-   * delayed.
+   * Sends the current assignment of a task to its node again. Does nothing while the order to stop
+   * the task is being delayed so that the task's connections can drain.
    */
   void resend(TaskId id) {
     Task task = store.view().task(id);

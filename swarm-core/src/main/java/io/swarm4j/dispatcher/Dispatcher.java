@@ -32,16 +32,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the node protocol. The dispatcher tracks which nodes are reachable, sends
- * each node its task assignments, and writes the status that nodes report to the store.
+ * The leader's side of the protocol between managers and nodes. The dispatcher tracks which nodes
+ * are reachable, sends each node its task assignments, and stores the status that the nodes report.
  *
- * <p>It owns the sessions of the nodes and the leases of fenced tasks. Both exist only in the
+ * <p>The dispatcher owns the sessions of the nodes. It also owns the leases of fenced tasks, which
+ * are tasks that must never overlap with their replacement. Sessions and leases exist only in the
  * leader's memory. Heartbeats therefore cause no writes to the log, but all nodes must register
  * again after a change of leader.
  *
- * <p>Only committed changes are sent to nodes, and the order to stop a task waits for the {@link
- * EndpointGate}. The dispatcher runs on the manager's loop. A {@link Peer} may be called from any
- * thread.
+ * <p>Only committed changes are sent to nodes. The order to stop a task is delayed until the {@link
+ * EndpointGate} reports that load balancers no longer use the task. The dispatcher runs on the
+ * manager's loop. A {@link Peer} may be called from any thread.
  */
 public final class Dispatcher implements Reconciler {
 

@@ -184,9 +184,9 @@ final class Leases {
   }
 
   /**
-   * Returns the form in which a task that requires a lease is sent to an agent's session. Only the
-   * session that holds the lease receives a task that it may run. Other sessions receive the task
-   * as orphaned.
+   * Returns the copy of a task that is sent to an agent's session, for a task that may run only
+   * under a lease. Only the session that holds the lease receives a copy that it may run. Any other
+   * session receives a copy in the state {@code ORPHANED}, so that it does not run the task.
    */
   Task present(Session session, State state, Task task) {
     if (task.state().isTerminal()) {
@@ -201,9 +201,10 @@ final class Leases {
         return awaitsLostLeases(state, task) ? task.withDesiredState(TaskState.READY) : task;
       }
       if (session.isOfSoleProcess()) {
-        // Gives the lease to this session, because no other process can have the task. The task is
-        // sent as already started. An agent reports a started task that it does not know as
-        // terminated, so no task starts twice with the same fencing token.
+        // Transfers the lease to this session. Only one process can have this node's identity, so
+        // no other process can still run the task. The task is sent with a state of at least
+        // STARTING. If the agent does not know such a task, it reports the task as terminated
+        // instead of starting it. So no task starts twice with the same fencing token.
         claim(session, task.id());
         return task.state().isBefore(TaskState.STARTING)
             ? task.withStatus(task.status().withState(TaskState.STARTING))

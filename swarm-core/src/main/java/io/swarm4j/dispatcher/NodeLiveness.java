@@ -267,8 +267,9 @@ final class NodeLiveness {
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));
     } else if (due.plus(period()).isBefore(now)) {
-      // The timer fired late, so this manager was paused. Waits one more period to process queued
-      // heartbeats before marking the node as down.
+      // Waits one more heartbeat period before marking the node as down. The timer fired late,
+      // which means that this manager was paused. Heartbeats from the node may still be waiting to
+      // be processed.
       watch(session, period());
     } else {
       sessions.refuse(

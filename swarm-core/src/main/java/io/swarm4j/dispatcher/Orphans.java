@@ -48,9 +48,9 @@ public final class Orphans {
   }
 
   /**
-   * Marks the tasks of a node that has been down for too long as orphaned. Skips tasks that must
-   * never overlap with their replacement (fenced tasks), and tasks that are kept until their node
-   * returns.
+   * Marks the tasks of a node that has been down for too long as orphaned. Fenced tasks are
+   * skipped, because they must never overlap with their replacement. Tasks that are configured to
+   * be kept until their node returns are skipped too.
    */
   static void orphanLost(Transaction tx, NodeId node, String why) {
     for (Task task : tx.tasksOn(node)) {

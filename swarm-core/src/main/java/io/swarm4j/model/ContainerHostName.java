@@ -13,9 +13,9 @@ public final class ContainerHostName {
   /**
    * Returns the host name of a task's container, truncated to 63 characters.
    *
-   * <p>In a default name such as {@code web.1}, dots are replaced by hyphens. A container engine
-   * resolves the part before the first dot to the container's own address, which would hide the
-   * service of that name.
+   * <p>Dots in a default name are replaced by hyphens, so {@code web.1} becomes {@code web-1}. With
+   * the name {@code web.1}, the container engine would resolve {@code web} to the container's own
+   * address. The container could then not reach the service {@code web} by name.
    *
    * @param ofTask the host name of the task
    * @param chosen whether the spec sets the host name explicitly, in which case its dots are kept

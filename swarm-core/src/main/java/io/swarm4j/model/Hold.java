@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The status of a held release. A release is a change to what a service's tasks run. It is held
- * while its {@link UpdatePolicy} makes it wait for jobs, canary tasks or approval before any task
- * is replaced.
+ * The status of a release that is on hold. A release is a change to what a service's tasks run,
+ * such as a new image. The service's {@link UpdatePolicy} can put a release on hold, so that no
+ * task is replaced until jobs have completed, canary tasks are ready, or a user has approved it.
  *
  * <p>During the hold, all tasks except the canaries run the previous, stable spec. This includes
  * replacement tasks and the tasks of new slots. See {@code docs/releases.md} in the manual.
@@ -17,10 +17,11 @@ import java.util.Map;
  * @param stableVersion the version of the spec that runs during the hold, or 0 if the service is
  *     new and has no tasks yet
  * @param version the lowest spec version that canaries may run
- * @param firstRuns the number of the first run that counts for this release, for each job by name
+ * @param firstRuns maps the name of each job to a run number. Runs with lower numbers do not count
+ *     for this release
  * @param completedJobs the names of the jobs that have completed a run for this release
- * @param promoted whether a user has promoted the release. The promotion takes effect once the
- *     release is ready
+ * @param promoted whether a user has approved the release. The approval takes effect once the jobs
+ *     and canaries have succeeded
  */
 public record Hold(
     Stage stage,

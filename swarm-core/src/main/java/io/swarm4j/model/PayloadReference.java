@@ -29,8 +29,8 @@ public sealed interface PayloadReference permits SecretReference, ConfigReferenc
   }
 
   /**
-   * {@return whether this reference switches to the given version once that version is the latest}
-   * This is the case if the reference names the same secret or config without pinning a version.
+   * {@return whether this reference follows new versions of the given secret or config} This is the
+   * case if the reference names that secret or config and is not pinned to a version.
    *
    * @param news a new version of a secret or config
    */

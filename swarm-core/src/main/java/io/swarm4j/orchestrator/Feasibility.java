@@ -23,9 +23,9 @@ final class Feasibility {
   private Feasibility() {}
 
   /**
-   * Returns the reason why no node can run a task of the service's current spec. A roll-out would
-   * then only stop running tasks. Returns an empty string if a node qualifies, if no task is
-   * running, or if the service is global.
+   * Returns the reason why no node can run a task of the service's current spec. Rolling out such a
+   * spec would stop the running tasks without replacing them. Returns an empty string if a suitable
+   * node exists, if no task is running, or if the service is global.
    */
   static String obstacle(Transaction tx, Service service) {
     if (service.spec().mode().isGlobal() || eligible(tx, service.spec()) > 0) {

@@ -72,8 +72,9 @@ final class GlobalMoves {
   }
 
   /**
-   * Marks the global services whose tasks are waiting to leave a node for another check, if the
-   * changes can affect them.
+   * Marks the global services that the next call of {@link #work} must check again. Only services
+   * with tasks that are waiting to leave a node are marked. A change of a task marks that task's
+   * service, and any other change marks all such services.
    */
   void follow(List<Change> changes) {
     if (leaving.isEmpty()) {

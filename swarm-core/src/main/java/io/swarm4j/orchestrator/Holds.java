@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Implements the changes that requests make to a {@link Hold}, which keeps a release from replacing
- * tasks until its jobs, canaries and approval are done.
+ * Changes the {@link Hold} of a service on behalf of API requests. A hold keeps a new spec from
+ * replacing tasks while it waits for jobs, canary tasks or approval.
  *
  * <p>These methods change only the service object, so they can run on any manager. {@link Releases}
  * starts and stops the tasks on the leader.

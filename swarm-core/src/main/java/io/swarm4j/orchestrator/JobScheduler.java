@@ -22,18 +22,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts runs of jobs when their schedule wants it, and ends those that take too long.
+ * Starts the runs of scheduled jobs when they are due, and stops runs that exceed their deadline.
  *
- * <p>A due time that the swarm notices within one minute is on time; earlier ones were missed, as
- * they are while there is no leader, and the schedule says what becomes of them.
+ * <p>A run counts as missed if the scheduler notices it more than one minute after it was due, for
+ * example because the swarm had no leader. The job's schedule specifies whether missed runs are
+ * skipped or started late.
  *
- * <p>Timers run on the monotonic clock, and schedules on the wall clock, so the scheduler checks
- * twice a minute whether that has stepped. After a step back a schedule continues from the present,
- * and leaves out the due times whose runs it still knows.
+ * <p>Timers use the monotonic clock, but schedules use the wall clock. The scheduler therefore
+ * checks every 30 seconds whether the wall clock has jumped. After a backward jump, a schedule
+ * continues from the new current time. It skips each due time for which the job still has the
+ * record of a run.
  *
- * <p>A due time has come only when a majority of the managers' clocks has reached it, and a clock
- * has stepped back only when a majority shows that. So a minority of wrong clocks can delay a run
- * while a manager is down, but cannot make it early or repeat it.
+ * <p>A run is due only when the clocks of a majority of the managers have reached its time.
+ * Likewise, a backward jump counts only if a majority of the clocks shows it. A minority of wrong
+ * clocks can therefore delay a run while a manager is down, but cannot start a run early or repeat
+ * it.
  */
 public final class JobScheduler implements Reconciler {
   private static final Duration ON_TIME = Duration.ofMinutes(1);

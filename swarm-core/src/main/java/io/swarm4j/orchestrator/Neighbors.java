@@ -35,8 +35,9 @@ final class Neighbors {
   private record Census(ServiceId service, String attribute, Set<TaskId> gone) {}
 
   /**
-   * The key of a cached minimum for a topology limit. The minimum is the lowest task count in any
-   * eligible group of nodes, such as a zone, excluding the tasks in {@code gone}.
+   * The key under which the lowest task count of a topology limit is cached. The limit divides the
+   * eligible nodes into groups, such as zones. The cached value is the task count of the group with
+   * the fewest tasks. The tasks in {@code gone} are not counted.
    */
   private record Floor(TopologyLimit limit, Set<TaskId> gone) {}
 

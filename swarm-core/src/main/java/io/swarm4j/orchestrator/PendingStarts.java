@@ -198,8 +198,9 @@ final class PendingStarts {
   }
 
   /**
-   * Starts {@code next} once the {@code earlier} tasks and all stopping tasks of its slot have
-   * terminated. The {@code earlier} tasks need not have been ordered to stop yet.
+   * Delays the start of {@code next} until other tasks have terminated. It waits for the {@code
+   * earlier} tasks, even if they have not been ordered to stop yet. It also waits for every task
+   * that is stopping in the slot of {@code next}.
    */
   void await(Transaction tx, Task next, List<Task> earlier) {
     Set<TaskId> awaited = new LinkedHashSet<>();

@@ -71,8 +71,8 @@ final class PlacementCheck {
   }
 
   /**
-   * Returns the node of one of the {@code old} tasks that can take a new task after the old tasks
-   * have stopped, or null if there is no such node.
+   * Finds a node on which a new task could run once the {@code old} tasks have stopped. Only the
+   * nodes of the {@code old} tasks are considered. Returns null if none of them is suitable.
    */
   @Nullable NodeId oneAfter(List<Task> old) {
     Set<TaskId> gone = old.stream().map(Task::id).collect(Collectors.toSet());

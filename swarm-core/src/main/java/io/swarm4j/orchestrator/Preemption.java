@@ -252,8 +252,9 @@ public final class Preemption implements Reconciler {
   }
 
   /**
-   * Returns the services that a task is required to run near. Their tasks must not be preempted,
-   * because the node might then violate the affinity rule.
+   * Returns the services that the task must run near, according to its required affinity rules.
+   * Tasks of these services must not be preempted to make room for the task, because the node might
+   * then no longer satisfy those rules.
    */
   private static Set<ServiceId> neighbors(State state, Task task) {
     Set<ServiceId> neighbors = new HashSet<>();

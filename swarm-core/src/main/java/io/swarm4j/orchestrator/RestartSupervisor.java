@@ -44,8 +44,9 @@ public final class RestartSupervisor implements Reconciler {
   private Control control;
 
   /**
-   * Sets the listener that replaces a task that terminated during its {@linkplain #waits restart
-   * delay}. The listener is called when the delay has passed.
+   * Sets the listener that handles tasks which terminate while they are still waiting for their
+   * {@linkplain #waits restart delay}. The listener is called when the delay has passed, and must
+   * then replace the task.
    */
   void onOverdue(BiConsumer<Task, Transaction> listener) {
     overdueListener = listener;

@@ -69,8 +69,8 @@ final class Rollout {
   private final Map<SlotKey, Integer> failures = new HashMap<>();
 
   /**
-   * The slots that are waiting for a retry, because their new task failed while the old task kept
-   * running.
+   * The slots whose update will be retried after the restart delay. In each of these slots, the new
+   * task has failed and the old task is still running.
    */
   private final Set<SlotKey> retried = new HashSet<>();
 
@@ -97,8 +97,9 @@ final class Rollout {
     void completed(Transaction tx, Rollout rollout);
 
     /**
-     * Called when the set of slots that block the roll-out changes. These are the slots whose new
-     * task cannot be scheduled. The set is empty while other slots are still being replaced.
+     * Reports the slots that keep the roll-out from finishing because their new task cannot be
+     * scheduled. This method is called whenever that set changes. As long as the roll-out is still
+     * replacing tasks in other slots, it is not blocked, and the set is empty.
      */
     void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots);
 
@@ -167,8 +168,8 @@ final class Rollout {
   }
 
   /**
-   * Continues the roll-out after a spec change that replaces no task, such as scaling. The roll-out
-   * uses the new spec's policy and order from then on.
+   * Switches this running roll-out to a new spec, update policy and update order. This method is
+   * for spec changes that require no task to be replaced, such as scaling.
    */
   void follow(Service present, UpdatePolicy newPolicy, UpdateOrder newOrder) {
     boolean otherDeadline =

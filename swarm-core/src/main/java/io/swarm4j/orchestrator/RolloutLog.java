@@ -43,8 +43,9 @@ final class RolloutLog {
   }
 
   /**
-   * Returns a copy of the service whose history has the outcome of the current roll-out. Returns
-   * the service unchanged if there is no record of that roll-out.
+   * Records the outcome of the current roll-out in the service's list of roll-outs, and returns the
+   * updated service. Returns the service unchanged if the list has no entry for the current
+   * roll-out.
    */
   static Service ended(Service service, Instant now, Outcome outcome, String cause) {
     RolloutRecord last = last(service);

@@ -228,8 +228,9 @@ public final class Takeovers {
   }
 
   /**
-   * Lets prepared successors take over, as far as their dependencies and the move policies of their
-   * services allow.
+   * Lets replacement tasks that are prepared take over from the old tasks in their slots. A
+   * replacement keeps waiting while one of its dependencies is not satisfied. A replacement for a
+   * move also waits while the service's move policy allows no further task to be unavailable.
    */
   void work(Transaction tx) {
     addresses.work(tx);
@@ -277,8 +278,8 @@ public final class Takeovers {
   }
 
   /**
-   * Records in the status of a prepared successor which service it is waiting for. An empty text
-   * clears the message.
+   * Sets the status message of a replacement task that is prepared but waiting for a dependency.
+   * {@code awaited} describes that dependency. An empty string clears the message.
    */
   private static void say(Transaction tx, Task next, String awaited) {
     if (next.status().reason() instanceof Reason.AwaitingPredecessor why

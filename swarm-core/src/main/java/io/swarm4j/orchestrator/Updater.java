@@ -362,9 +362,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Stops the outdated tasks in the slot of a task that has started to serve traffic, if the slot
-   * has an up-to-date serving task. This completes a start-first replacement, even while the
-   * roll-out is paused.
+   * Stops the outdated tasks in the slot of {@code running}, which has just started to serve
+   * traffic. Does nothing unless the slot has a task that is both up to date and serving. This
+   * completes a start-first replacement, even while the roll-out is paused.
    */
   private static void retireOld(Transaction tx, Task running) {
     Service service = tx.service(running.serviceId());

@@ -29,11 +29,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which slots have data in which node-local volumes. It also keeps each unscheduled task
- * bound to the node that its data requires, or unbound if there is no such node.
+ * Records which node-local volumes hold the data of each slot, and keeps tasks with their data. An
+ * unscheduled task is pinned to the node that has its data. A task whose data requires no
+ * particular node is left unpinned.
  *
- * <p>Volumes are not stored below feature level 3. When the swarm reaches that level, the volume
- * records are created from the existing tasks.
+ * <p>The swarm stores volume records only from feature level 3 on. When it reaches that level, this
+ * reconciler creates the records from the existing tasks.
  */
 final class VolumeKeeper implements Reconciler {
   private static final Reason UNBOUND =

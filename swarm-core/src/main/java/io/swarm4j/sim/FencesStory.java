@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Generates the steps of the {@code fences} scenario, in which machines hold fenced slots, that is,
- * slots that must never run two tasks at once. One machine at a time suffers a random fault, during
- * which an operator performs a random action. The scenario uses both Docker's default timing and
- * various failover times.
+ * Generates the steps of the {@code fences} scenario, which tests services whose slots must never
+ * run two tasks at once. One machine at a time suffers a random fault, during which an operator
+ * performs a random action. The scenario runs both with Docker's default timeouts and with various
+ * configured failover times.
  */
 final class FencesStory extends Story {
   private static final List<String> MACHINES = List.of("m1", "m2", "m3", "w1", "w2");

@@ -96,8 +96,8 @@ final class JobsAreCounted implements Invariant {
     for (Task task : state.tasksOf(service.id())) {
       JobRun run = status.run(task.iteration());
       if (run == null) {
-        // Skips the task, because its run is no longer kept, or it dates from before the service
-        // became a job.
+        // Skips a task that belongs to no known run of the job. Either the record of its run has
+        // been discarded, or the task was created before the service became a job.
         continue;
       }
       if (!run.isActive() && task.isDesiredAlive() && !task.state().isTerminal()) {

@@ -26,10 +26,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks that moving a task to another node does not reduce availability more than allowed. The old
- * task may stop only when its successor is ready to take over or needs the old task's address. The
- * service must also stay within the number of missing replicas that its move policy allows,
- * counting replicas that are missing for any reason.
+ * Checks that moving a task to another node does not reduce the service's availability more than
+ * allowed.
+ *
+ * <p>The old task may stop only when its replacement is ready to take over, or when the replacement
+ * needs the old task's address. In addition, the service's move policy limits how many replicas may
+ * be missing at a time. All missing replicas count towards that limit, not only those that are
+ * being moved.
  */
 final class MovesKeepTheirBudget implements Invariant {
   /**
@@ -39,9 +42,9 @@ final class MovesKeepTheirBudget implements Invariant {
   private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
 
   /**
-   * The deadline of each drain, by node id, and of each move, by task id. The deadlines are
-   * computed from commit times, which are exact in a simulation even if the leader's clock is
-   * skewed.
+   * The deadlines of node drains, keyed by node id, and of task moves, keyed by task id. They are
+   * computed from the simulation's exact commit times, because the timestamps in the state may come
+   * from a leader whose clock is skewed.
    */
   private final Map<Id, Instant> deadlines = new HashMap<>();
 

@@ -83,8 +83,9 @@ final class ScalingDownSparesTheHealthy implements Invariant {
   }
 
   /**
-   * Returns the slot's live task if it is only waiting to restart after a crash. Returns null if
-   * the slot has any other live task, or if none of its tasks has crashed.
+   * Returns the task that is waiting out a restart delay in a slot whose earlier task has crashed.
+   * Returns null if no task of the slot has crashed, or if no task is waiting. Also returns null if
+   * the slot has a task that is meant to run and is not in a restart delay.
    */
   private static @Nullable Task broken(State state, ServiceId id, SlotKey slot) {
     Task waiting = null;

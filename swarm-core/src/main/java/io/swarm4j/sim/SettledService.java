@@ -142,8 +142,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether a replacement task that is prepared but not started lets the old task keep
-   * running, because a service that the replacement depends on is not available.
+   * Returns whether the task is a replacement that is waiting for a service that it depends on.
+   * Such a task is prepared but has not started, and the old task in its slot keeps running.
    */
   private boolean sparesItsPredecessor(Task task) {
     return task.state() == TaskState.READY

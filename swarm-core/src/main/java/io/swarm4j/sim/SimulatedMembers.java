@@ -125,8 +125,8 @@ final class SimulatedMembers {
     for (int i = copies.size(); i < list.size(); i++) {
       String name = "copy" + (i + 1);
       SimulatedMachine old = List.copyOf(members.values()).get(i).machine;
-      // This duplicate member never runs a manager or an agent, so it can share the hardware and
-      // runtime of the original machine.
+      // Reuses the simulated hardware and runtime of the original member for its duplicate. This is
+      // safe because the duplicate never runs a manager or an agent.
       SimulatedMachine machine =
           new SimulatedMachine(
               name, NodeRole.MANAGER, "10.253.0." + (i + 1), old.hardware, old.runtime);

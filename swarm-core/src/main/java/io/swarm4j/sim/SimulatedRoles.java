@@ -39,7 +39,10 @@ final class SimulatedRoles {
     return machine.role == NodeRole.MANAGER && consensus.isVoter(machine.name);
   }
 
-  /** Starts a role change for each node whose role the leader has changed in a commit. */
+  /**
+   * Starts to promote or demote each simulated machine whose node has a new role in the given
+   * commit.
+   */
   void committed(Commit commit) {
     commit
         .changes()

@@ -227,8 +227,8 @@ public final class Confinement {
   }
 
   /**
-   * Returns the visible scopes. A named scope sees only itself, and the default scope sees all
-   * scopes.
+   * Returns the scopes that are visible from this scope. A tenant's scope sees only itself. The
+   * default scope belongs to no tenant and sees all scopes.
    */
   List<Scope> scopes(ScopeTable table) {
     List<Scope> seen = new ArrayList<>();

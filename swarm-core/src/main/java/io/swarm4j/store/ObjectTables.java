@@ -183,8 +183,8 @@ final class ObjectTables {
   }
 
   /**
-   * Returns a copy that contains only the scopes and the tables of the given kinds. The name index
-   * is empty.
+   * Returns a copy that keeps only the objects of the given kinds and the list of scopes. The
+   * copy's name index is empty, so its objects cannot be looked up by name.
    */
   ObjectTables only(List<StoredKind> kinds) {
     var kept = EMPTY.tables.clone();

@@ -38,9 +38,10 @@ final class Payloads {
   }
 
   /**
-   * Estimates how many bytes a change keeps in memory until the change history encodes it
-   * compactly. Usually this is the size of the content and text that the change adds. If the change
-   * retains a large object, the estimate is at least a quarter of that object's size.
+   * Estimates the memory, in bytes, that a change occupies in the change history before the history
+   * is compacted. The estimate is normally the size of the content and user-supplied text that the
+   * change adds. A change also keeps its object in memory. If that object is large, the estimate is
+   * therefore at least a quarter of the object's size.
    */
   static long bytes(Change change) {
     long held = Footprint.of(change.before() == null ? change.after() : change.before());

@@ -280,8 +280,9 @@ record LogFiles(
       }
       next = Math.max(next, bounds[1] + 1);
     }
-    // Checks that the log reaches the stored Raft configuration. A configuration without a term is
-    // exempt, because it arrived with a snapshot that may never have been installed.
+    // Reports missing entries if the stored Raft configuration has an index beyond the end of the
+    // log. The check is skipped for a configuration without a term. Such a configuration came from
+    // a snapshot, whose installation may never have finished.
     if (configuration != null && configuration.getTerm() > 0 && configuration.getIndex() >= next) {
       throw missingEntries(group, next, configuration.getIndex());
     }

@@ -62,12 +62,14 @@ final class Proposals {
   private long term = -1;
 
   /**
-   * Creates a queue that rejects all entries until {@link #begin} is called.
+   * Creates a queue for entries that are to be appended to the Raft log. The queue rejects all
+   * entries until {@link #begin} is called.
    *
-   * @param sender appends a batch to the Raft log in call order, and completes with whether the
-   *     entries were accepted; it must not block
-   * @param onFailure called when entries fail in the current term, after which the queue rejects
-   *     all entries until leadership is gained again; it must not block
+   * @param sender appends a batch of entries to the Raft log, and returns a stage that completes
+   *     with whether they were accepted. It must append batches in the order of the calls, and must
+   *     not block
+   * @param onFailure called when entries of the current term could not be appended. The queue then
+   *     rejects all entries until this manager becomes leader again. The callback must not block
    */
   Proposals(Function<Proposal, CompletionStage<Boolean>> sender, Seal seal, Runnable onFailure) {
     this.sender = sender;

@@ -52,9 +52,9 @@ final class RaftSnapshots implements AutoCloseable {
   private static final int REMEMBERED = 4096;
 
   /**
-   * Minimum interval before an early snapshot, which is taken before the regular size threshold is
-   * reached. Early snapshots speed up restarts, because every entry takes time to replay, however
-   * small it is.
+   * The minimum time between a snapshot and a following early snapshot. An early snapshot is taken
+   * before the log has grown to the regular size threshold. It speeds up a restart when the log has
+   * many small entries, because each entry takes time to replay.
    */
   private static final Duration REST = Duration.ofSeconds(10);
 
@@ -66,8 +66,9 @@ final class RaftSnapshots implements AutoCloseable {
   private static final int SOONER = 512;
 
   /**
-   * For a large state, an early snapshot requires new log entries of at least the last snapshot's
-   * size divided by this number.
+   * Makes early snapshots rarer when the state is large. The size of the last snapshot is divided
+   * by this number. At least that many bytes must be appended to the log before an early snapshot
+   * is taken.
    */
   private static final int SOONER_THAN_SIZE = 16;
 

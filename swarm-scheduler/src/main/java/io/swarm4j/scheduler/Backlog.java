@@ -33,8 +33,8 @@ final class Backlog implements ClusterModel.Listener {
   private final TreeMap<Integer, ArrayDeque<WaitingTasks>> queues = new TreeMap<>();
 
   /**
-   * The task groups that are queued for a status update, because some of their tasks do not show
-   * the current reason for waiting yet.
+   * The groups of waiting tasks whose status must be updated. The status of some tasks in each
+   * group does not yet state the current reason why they cannot be scheduled.
    */
   final ArrayDeque<WaitingTasks> telling = new ArrayDeque<>();
 
@@ -59,8 +59,9 @@ final class Backlog implements ClusterModel.Listener {
   private final Map<TaskGroup, Map<TaskId, Held>> held = new LinkedHashMap<>();
 
   /**
-   * The services whose tasks were placed or stopped since the placement rules were last checked.
-   * Only the waiting tasks whose rules refer to these services need another check.
+   * The services whose tasks were placed or stopped since {@link #recheckByRules} last ran. Such a
+   * change can make an unschedulable task placeable, but only if the task's placement rules refer
+   * to one of these services.
    */
   private final Set<ServiceUsage> moved = new LinkedHashSet<>();
 

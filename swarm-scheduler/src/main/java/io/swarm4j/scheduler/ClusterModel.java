@@ -406,7 +406,8 @@ final class ClusterModel {
     if (group != null) {
       nodes.hold(slot, group, task.assigned());
       nodes.countUp(slot);
-      // Does not notify the listener, because the task never actually moved.
+      // Restores the service's task count without notifying the listener. The task was removed only
+      // to evaluate a placement, and never left its node.
       group.service.countUp(slot);
     }
   }

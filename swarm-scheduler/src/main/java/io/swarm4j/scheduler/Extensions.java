@@ -90,8 +90,8 @@ final class Extensions {
   }
 
   /**
-   * Checks whether {@link Filter#hasRoom} returns true for every custom filter that applies to the
-   * group.
+   * Checks whether the node has room for another task of the group, according to all custom filters
+   * that apply to the group. See {@link Filter#hasRoom}.
    */
   boolean findRoom(TaskGroup group, NodeUsage usage) {
     for (int number : group.filters.numbers()) {

@@ -22,7 +22,10 @@ record Finding(int check, String text, int cost, Subject subject, String change)
    */
   static final String HOST = "\0";
 
-  /** Creates a reason for rejecting a node for which no remedy is known. */
+  /**
+   * Creates a finding that rejects a node and suggests no change, because no change is known to
+   * help.
+   */
   static Finding hopeless(int check, String text) {
     return new Finding(check, text, NEVER, Subject.SPEC, "");
   }

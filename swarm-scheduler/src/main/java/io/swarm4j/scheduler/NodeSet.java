@@ -19,9 +19,10 @@ final class NodeSet {
   }
 
   /**
-   * Creates a set, which is computed when it is first read.
+   * Creates a set of nodes whose content is computed when the set is first read.
    *
-   * @param changes the journal of the node slots whose membership may have changed
+   * @param changes lists the recently changed nodes, which must be tested against {@code
+   *     membership} again
    */
   NodeSet(NodeTable table, Journal changes, Membership membership) {
     this.table = table;

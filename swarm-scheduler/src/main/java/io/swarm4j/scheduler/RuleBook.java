@@ -73,8 +73,9 @@ final class RuleBook {
       interested.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(group);
       for (TaskGroup target : named(other)) {
         target.rulesEdition++;
-        // Notifies the scheduler only if the service that declares the rule has a placed task.
-        // Until then, the rule has no effect on other services.
+        // Has the scheduler recheck the target's waiting tasks, but only if this group's service
+        // already has a task on a node. Without such a task, the service's placement rules cannot
+        // affect other services.
         if (group.service.counts.size() > 0) {
           listener.rulesChanged(target);
         }

@@ -75,8 +75,9 @@ final class Rules {
   }
 
   /**
-   * Returns the node attributes, such as the zone, that are used by the rules that apply to whole
-   * groups of nodes.
+   * Returns the node attributes, such as the zone, by which the {@linkplain Rule#isShared shared}
+   * placement rules group nodes. A rule is shared if placing a task on one node can change the
+   * rule's result for other nodes.
    */
   Set<Topology> cells() {
     Set<Topology> cells = new LinkedHashSet<>();
@@ -114,8 +115,9 @@ final class Rules {
   }
 
   /**
-   * Returns the total weight of the soft placement rules that a node satisfies. Rules that apply to
-   * a whole group of nodes ({@linkplain Rule#isShared shared} rules) are not counted.
+   * Returns the total weight of the preferred placement rules that a node satisfies, counting only
+   * the rules that concern this node alone. {@link #wishesForCell} counts the rules that concern a
+   * group of nodes, such as a zone.
    */
   int wishesForNode(int slot) {
     return sum(wishes, slot);

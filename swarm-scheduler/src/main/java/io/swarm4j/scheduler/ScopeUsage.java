@@ -179,8 +179,9 @@ final class ScopeUsage {
   }
 
   /**
-   * Returns how much more of a resource the task needs than {@code shares} already counts for the
-   * task's slot, or 0 if the task needs no more.
+   * Returns the part of {@code amount} that is not yet counted for the task's slot, or 0 if all of
+   * it is counted. {@code amount} is the quantity of a resource that the task needs. {@code shares}
+   * holds the quantity that is already counted for each slot.
    */
   private static long beyond(Map<Slot, Long> shares, Task task, long amount) {
     return Math.max(0, amount - shares.getOrDefault(Slot.of(task), 0L));

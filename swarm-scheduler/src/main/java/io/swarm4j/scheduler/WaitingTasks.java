@@ -161,7 +161,10 @@ final class WaitingTasks {
     openCount = 0;
   }
 
-  /** Runs the filters on all nodes and caches the results. */
+  /**
+   * Runs the scheduler's filters on every node, and caches which nodes can take the tasks of this
+   * group.
+   */
   void assess(Checks checks, int slots) {
     assessed = true;
     verdicts = new byte[slots];

@@ -91,8 +91,9 @@ final class Adoption {
   }
 
   /**
-   * Returns a stage that completes with the adopted containers, once the removal of every other
-   * container has been attempted at least once.
+   * Returns a stage that completes with the existing containers that the runtime has adopted from
+   * the engine. The node's other containers are removed. The stage waits for the first attempt of
+   * each removal, whether or not it succeeds.
    */
   CompletionStage<List<io.swarm4j.agent.Container>> result() {
     CompletableFuture<?>[] all =

@@ -67,8 +67,9 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   }
 
   /**
-   * Returns the most recently requested advertised address. {@link #advertised} returns this
-   * address only after the next {@link #check}.
+   * Returns the address that this node should advertise, as last set by {@link #moveTo} or at
+   * construction. A new address takes effect at the next {@link #check}. Until then, {@link
+   * #advertised} returns the old address.
    */
   Ip wanted() {
     return wanted;
@@ -183,8 +184,9 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   }
 
   /**
-   * Returns the source address that the host would use to reach an advertised address, because the
-   * NAT device is on the route to that address. Returns the given address if there is no route.
+   * Returns the host's own address behind NAT, given the public address that the node advertises.
+   * The result is the source address of the host's route to the public address, because that route
+   * leads through the NAT device. Returns the given address if there is no route.
    */
   private static Ip source(Ip translated) {
     try (DatagramSocket route = new DatagramSocket()) {

@@ -38,8 +38,9 @@ final class GuestEndpoints {
   }
 
   /**
-   * Finds the endpoints that were added to standalone containers after their creation. Returns a
-   * map from each endpoint's task to the id of its container.
+   * Finds the endpoints on the swarm's networks that were added to standalone containers after
+   * these containers were created. The swarm represents each such endpoint by a task. Returns a map
+   * from the id of that task to the id of the container.
    */
   Map<TaskId, String> added(Predicate<Container> isTask) {
     Map<TaskId, String> found = new LinkedHashMap<>();
@@ -104,7 +105,9 @@ final class GuestEndpoints {
   }
 
   /**
-   * Connects a container to a network on behalf of a task, and returns the engine's response.
+   * Connects a standalone container to a network of the swarm, and returns the engine's response.
+   * {@code task} is the task that represents this connection in the swarm. Its id is stored in the
+   * endpoint's driver options.
    *
    * @param asked the endpoint settings from the client's request
    */

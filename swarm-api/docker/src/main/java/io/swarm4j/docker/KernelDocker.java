@@ -77,9 +77,9 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   /**
-   * Returns a factory for a {@code SwarmNode} whose engine runs on this machine. The data plane
-   * uses the node's own address and follows changes to it. For a node of an embedded swarm, use
-   * {@link #on(EngineAddress, Ip)}.
+   * Returns a runtime factory for a {@code SwarmNode} whose Docker Engine runs on this machine.
+   * Overlay traffic uses the node's own address, and switches to the new address if that changes.
+   * For a node of an embedded swarm, use {@link #on(EngineAddress, Ip)}.
    */
   public static KernelDocker on(EngineAddress engine) {
     return new KernelDocker(engine, null, NetworkNamespace.OWN, () -> {});

@@ -32,8 +32,9 @@ abstract class LogFrames extends EngineStream<Frame> {
   abstract void line(Line line);
 
   /**
-   * Called when the bytes received so far may complete a long line that has no terminator. The line
-   * is complete if no more bytes follow soon.
+   * Called when a long line may have been received completely. The {@code local} log driver sends
+   * no terminator after the last piece of a long line. The line must therefore be treated as
+   * complete if no more bytes arrive soon.
    */
   void mayBeAtLineEnd() {}
 

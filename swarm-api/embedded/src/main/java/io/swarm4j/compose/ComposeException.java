@@ -67,10 +67,13 @@ public final class ComposeException extends InvalidSpecException {
   }
 
   /**
-   * Returns a copy of this exception that also has the errors that the swarm found in the
-   * {@linkplain #rest valid part} of the file. The {@linkplain #composeFaults errors with a
-   * position} of {@code other} are appended, and its errors without a position replace those of
-   * this exception.
+   * Returns a copy of this exception that also contains the errors of {@code other}. Use this
+   * method to add the errors that the swarm found when it checked the {@linkplain #rest valid part}
+   * of the file.
+   *
+   * <p>The {@linkplain #composeFaults errors that have a line and column} are taken from both
+   * exceptions, with those of {@code other} last. The errors without a line and column are taken
+   * only from {@code other}.
    */
   public ComposeException with(ComposeException other) {
     List<ComposeFault> all = new ArrayList<>(located);

@@ -13,7 +13,8 @@ final class ExtensionKeys {
   private static final String PREFIX = "x-";
 
   /**
-   * Maps each extension key, and each key inside an extension, to its full path within a service.
+   * Maps each compose key that Swarm4J adds to the format, including nested keys, to its full path
+   * within a service definition.
    */
   private static final Map<String, String> PATHS = new LinkedHashMap<>();
 

@@ -177,7 +177,8 @@ final class Interpolation {
   }
 
   /**
-   * Expands {@code $NAME} if that variable is set, and otherwise returns a literal dollar sign.
+   * Expands a variable reference without braces, such as {@code $NAME}. If the variable is not set,
+   * this method returns only the dollar sign and leaves the name to be read as plain text.
    *
    * @param told whether to report a variable that is not set
    */

@@ -172,9 +172,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   /**
-   * Returns the future behind a stage that {@link #of} has wrapped, for a caller that only blocks
-   * on the result. If the wrapper has no dependent stages, it is later completed without waking a
-   * callback thread.
+   * Unwraps a stage that {@link #of} has returned, for a caller that only wants to block until the
+   * result is available. The wrapper is normally completed on a callback thread. If it has no
+   * dependent stages at this point, it is completed directly instead, which saves waking that
+   * thread.
    */
   static <T> CompletableFuture<T> origin(CompletionStage<T> stage) {
     if (!(stage instanceof Result<T> result)) {

@@ -383,8 +383,8 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Registers an action that withdraws a queued job call when {@link #withdrawCalls} runs before
-   * the swarm closes.
+   * Registers an action that {@link #withdrawCalls} runs before the swarm closes. The action must
+   * cancel a request to run a job if that request is still waiting in the job's queue.
    *
    * @return an action that removes the registration
    */

@@ -57,9 +57,9 @@ final class HistoryJson {
   }
 
   /**
-   * Returns whether the entry belongs in the swarm-wide event list. A task's entry does if the task
-   * reached one of the {@link #ARRIVALS} states or lost its node. Other entries do if they pass
-   * {@link #isMark}.
+   * Returns whether a history entry belongs in the swarm-wide event list. An entry about a task
+   * belongs there if the task started running, completed, failed, was rejected, was orphaned or
+   * lost its node. Any other entry belongs there if {@link #isMark} returns true for it.
    */
   static boolean isNotable(HistoryEntry entry) {
     return entry.id() instanceof TaskId

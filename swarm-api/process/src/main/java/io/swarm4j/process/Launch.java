@@ -54,8 +54,8 @@ final class Launch {
   private final MountedTexts besideTexts;
 
   /**
-   * The variable values that replace placeholders such as {@code ${port}} in arguments and
-   * variables.
+   * The values of placeholders such as {@code ${port}}, by name. Placeholders are expanded in the
+   * task's arguments and environment variables.
    */
   private final Map<String, String> placeholders = new LinkedHashMap<>();
 

@@ -17,8 +17,8 @@ import java.util.UUID;
  */
 final class LimitMark {
   /**
-   * The smallest limit that is used as a marker. It is far above any real memory size, because some
-   * programs use the limit as a hint.
+   * The lowest resident set size limit that can encode a task's marker. The value is far above any
+   * real memory size, because some programs use the limit as a hint of how much memory they have.
    */
   private static final long LOWEST = 1L << 61;
 

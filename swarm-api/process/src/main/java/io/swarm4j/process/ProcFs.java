@@ -225,12 +225,14 @@ final class ProcFs {
   }
 
   /**
-   * A process of this machine, with the information that is needed to assign it to a task.
+   * A process of this machine, with the information that is needed to find out which task it
+   * belongs to. A task's processes carry a marker that identifies the task, either in their
+   * environment or encoded in a resource limit.
    *
    * @param session the id of the process's session
-   * @param mark the task marker in the process's environment; empty if it has none
-   * @param limit the process's soft limit of the resident set size, which may be a {@link
-   *     LimitMark}
+   * @param mark the marker in the process's environment; empty if it has none
+   * @param limit the process's soft limit of the resident set size, which may encode the marker as
+   *     {@link LimitMark} describes
    */
   record MarkedProcess(long pid, long parent, long session, String mark, String limit) {
     /** The environment variable that contains the task marker. Child processes inherit it. */

@@ -72,8 +72,8 @@ final class ProcessContainer extends SteppedContainer {
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final long LAST_SAMPLE_MILLIS = 2_000;
-  // The time limit for the last usage sample of a fenced task, which must never overlap with its
-  // replacement. It is short so that the sample does not delay stopping the task.
+  // The time limit for sampling the resource usage of a fenced task just before it is stopped. A
+  // fenced task must never overlap with its replacement, so the sample must not delay the stop.
   private static final long FENCED_SAMPLE_MILLIS = 20;
   private static final int MAX_POLLS = 400;
 
@@ -201,9 +201,10 @@ final class ProcessContainer extends SteppedContainer {
   }
 
   /**
-   * Returns the addresses that the task may connect to, for fault injection. A native process
-   * cannot resolve swarm names, so these are the addresses in its arguments and variables, and
-   * those to which it is currently connected.
+   * Returns the addresses that the task is likely to connect to. Fault injection uses them to find
+   * the traffic of the task. A native process cannot resolve the swarm's DNS names, so it gets its
+   * destinations from its arguments and environment variables. The result contains those addresses,
+   * and the peers of the task's open connections.
    */
   private Map<InetSocketAddress, String> destinations(Launch plan, Process leader) {
     Map<InetSocketAddress, String> all =

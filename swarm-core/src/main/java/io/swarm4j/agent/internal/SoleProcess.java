@@ -5,13 +5,16 @@ import io.swarm4j.agent.protocol.ToNode;
 import java.util.function.Consumer;
 
 /**
- * Marks a connection to the dispatcher as coming from the only process that can run its node. This
- * holds for a node of an embedded swarm and for a swarm's only manager, because a copy of their
- * data would form a different swarm.
+ * Tells the dispatcher that a connection comes from the only process that can have this node's
+ * identity. This is true for the nodes of an embedded swarm and for a swarm's only manager. A
+ * second process that started from a copy of their data would form a separate swarm.
  *
- * <p>When such a node restarts, the leader need not wait for the lease of its previous process to
- * expire, so fenced tasks are replaced sooner. The record has no state of its own, and forwards
- * each message to {@code receiver} on the calling thread.
+ * <p>When such a node restarts, its previous process is certain to be gone. The leader can then
+ * replace the node's fenced tasks without waiting for their leases to expire. Fenced tasks are
+ * those that must never overlap with their replacement.
+ *
+ * <p>The record has no state of its own, and forwards each message to {@code receiver} on the
+ * calling thread.
  */
 public record SoleProcess(Consumer<ToNode> receiver) implements Consumer<ToNode> {
 

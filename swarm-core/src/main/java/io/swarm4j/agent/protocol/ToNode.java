@@ -106,8 +106,9 @@ public sealed interface ToNode {
     }
 
     /**
-     * Creates a heartbeat acknowledgement without lease information, for a swarm that has no
-     * failover time configured.
+     * Creates a heartbeat acknowledgement without lease information. This form is for a swarm whose
+     * spec does not set a failover time, which limits how long the tasks of a lost node take to
+     * restart elsewhere.
      */
     public HeartbeatHeard(long session, Duration next, long assignments) {
       this(session, next, assignments, null, null, null, null);

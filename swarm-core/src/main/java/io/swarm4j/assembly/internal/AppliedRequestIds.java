@@ -23,8 +23,9 @@ final class AppliedRequestIds {
   private final Map<Long, Long> recent = new LinkedHashMap<>();
 
   /**
-   * The revision after which this manager has received every commit from the log, up to {@code
-   * newest}.
+   * The revision just before the latest gapless series of commits. This manager has received every
+   * later commit from the log, up to {@code newest}. A gap arises when the manager catches up from
+   * a snapshot.
    */
   private long contiguousAfter;
 

@@ -6,9 +6,11 @@ import java.util.function.LongConsumer;
 
 /**
  * Notifies the agent on a manager's node when a new leader is elected, because the local manager
- * learns of the election before the agent does. This matters if the swarm has a failover time (a
- * configured limit on how long work may take to move off a lost node). The agent must then register
- * with the new leader before its lease expires.
+ * learns of the election before the agent does.
+ *
+ * <p>The notification matters if the swarm has a failover time, which limits how long work may take
+ * to move off a lost node. The agent must then register with the new leader before its lease
+ * expires.
  *
  * @param agent receives the term of the new leader
  * @param awaited returns whether the agent must be notified even if the swarm has no failover time

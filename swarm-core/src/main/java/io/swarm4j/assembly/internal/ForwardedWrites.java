@@ -161,8 +161,8 @@ final class ForwardedWrites implements Reconciler {
     boolean ofRecords = request.changes().puts().stream().allMatch(StoredRecord.class::isInstance);
     boolean sameSpecs = !ofRecords && specified.noneSince(request, tx);
     StoreTransaction.Savepoint before = tx.savepoint();
-    // Applies the deletions without further checks. An application's transaction can delete only
-    // records.
+    // Applies the deletions without admission checks, because an application's transaction can
+    // delete only records, and no other objects of the swarm.
     request.changes().deletes().forEach(tx::delete);
     for (StoreObject made : request.changes().puts()) {
       if (made instanceof StoredRecord && isCreatedAgain(tx.object(made.id()), made)) {

@@ -181,7 +181,8 @@ public final class ManagerAssembly implements AutoCloseable {
 
               @Override
               public void lost() {
-                // Does nothing, because the callback runs only when leadership is gained.
+                // Does nothing, because the task must run only when this manager becomes the
+                // leader.
               }
             });
   }

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
  */
 public final class RequestReceipts {
   /**
-   * The record kind of the receipts (stored records of applied requests) whose request id a user
-   * has chosen.
+   * The record kind of receipts for requests with a user-supplied request id. A receipt is a stored
+   * record which shows that a request has been applied.
    */
   public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
 

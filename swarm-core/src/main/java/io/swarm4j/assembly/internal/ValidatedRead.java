@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A query that a request made on a follower, with a digest of the answer. The leader commits the
- * request's write only if it gets the same digest.
+ * A read of the state that a follower made while it executed a request, together with a digest of
+ * the result. The leader repeats the read on its own state. It commits the request's changes only
+ * if its result has the same digest.
  */
 @SinceLevel(5)
 public record ValidatedRead(ReadKey key, long digest) {

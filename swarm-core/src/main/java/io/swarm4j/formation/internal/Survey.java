@@ -87,9 +87,9 @@ record Survey(
   }
 
   /**
-   * Checks whether the local member may start its manager from the state on its disk. This requires
-   * that a majority has the state of the same swarm, or that all members have responded and none
-   * belongs to another swarm.
+   * Checks whether the local member may start its manager from the swarm state on its disk. It may
+   * do so if a majority of the members have the same swarm's state on their disks. It may also do
+   * so if all members have responded and none of them has the state of another swarm.
    */
   boolean mayResume() {
     return holders() >= own.members().majority()

@@ -251,11 +251,12 @@ public final class Disclosure {
   }
 
   /**
-   * Returns a status for users who may not read specs or task output. Any text from a runtime is
-   * reduced to its well-known failure phrases.
+   * Returns a redacted copy of a task status, for users who may not read specs or task output. Of
+   * an error message that comes from a runtime, only well-known phrases such as "non-zero exit" are
+   * kept.
    *
-   * <p>This needs neither the task's spec nor its secrets, so it is also safe for tasks whose spec
-   * or secrets no longer exist.
+   * <p>The redaction does not search for the task's sensitive values. It is therefore safe even if
+   * the task's spec or secrets no longer exist.
    */
   public static TaskStatus summary(TaskStatus status) {
     if (!hasRuntimeText(status)) {

@@ -169,10 +169,12 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
 
   /**
    * Returns how many unanswered heartbeats a node tolerates before it reconnects. The limit is low,
-   * because a node must find the next leader before its lease expires.
+   * because the leader may have failed, and the node must find the next leader before its lease
+   * expires.
    *
-   * <p>A node that is notified of elections tolerates more. As long as it gets no notification, it
-   * knows that the leader is only slow and that reconnecting would not help.
+   * <p>The limit is higher for a node that is notified whenever a new leader is elected. Without
+   * such a notification, that node knows that the leader is unchanged and merely slow, so
+   * reconnecting would not help.
    */
   @Override
   public int maxUnansweredHeartbeats(boolean toldOfElections) {

@@ -17,8 +17,9 @@ public final class ImageNodes implements Predicate<Node> {
   private @Nullable ImageSupport best;
 
   /**
-   * Creates a predicate for the image of the given spec. The nodes are scanned at most once, and
-   * only if a tested node has not registered the image.
+   * Creates a predicate that tests whether a node qualifies to run the spec's image. A node that
+   * has registered the image as local code always qualifies. Any other node must be compared with
+   * all {@code nodes}, which are scanned once, when the first such node is tested.
    */
   public ImageNodes(Iterable<Node> nodes, TaskSpec spec) {
     this.nodes = nodes;

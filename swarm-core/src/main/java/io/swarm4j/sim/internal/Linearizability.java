@@ -160,9 +160,10 @@ final class Linearizability {
   }
 
   /**
-   * The set of candidate states (configurations) of the linearizability search, without redundant
-   * ones. A candidate is redundant if another one reaches the same register state with a subset of
-   * its calls whose outcome is unknown.
+   * The candidate states that the linearizability search still has to consider. Each candidate
+   * assumes that certain calls with an unknown outcome have taken effect. If two candidates differ
+   * only in these calls, and the calls of one are a subset of those of the other, only the
+   * candidate with the subset is kept.
    */
   private static final class Frontier {
     private final Map<Position, List<BitSet>> used = new HashMap<>();

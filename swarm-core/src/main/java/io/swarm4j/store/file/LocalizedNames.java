@@ -71,8 +71,8 @@ final class LocalizedNames {
   }
 
   /**
-   * Returns whether a directory contains log files with non-ASCII digits in their names, or an
-   * unfinished migration.
+   * Returns whether the log files in a directory must be renamed to use ASCII digits. This is the
+   * case if a file has non-ASCII digits in its name, or if an earlier renaming was interrupted.
    */
   static boolean areIn(Path directory) throws IOException {
     return Files.exists(directory.resolve(RENAMING))
@@ -112,8 +112,10 @@ final class LocalizedNames {
   }
 
   /**
-   * Returns the snapshots that may belong to an earlier log and that the newest log does not need.
-   * If the log's first segment still exists, the log is complete without any snapshot.
+   * Returns the snapshots that are renamed out of the way before the migration, because they may be
+   * left over from an earlier log in this directory. If the log's first segment still exists, the
+   * log is complete without snapshots, so all snapshots are returned. Otherwise the result is
+   * empty.
    */
   private static List<Named> doubtfulSnapshots(Path directory) throws IOException {
     List<Named> files = list(directory).stream().filter(Named::isFinished).toList();

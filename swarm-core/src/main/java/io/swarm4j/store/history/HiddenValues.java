@@ -55,16 +55,17 @@ final class HiddenValues {
   }
 
   /**
-   * Returns a copy of the node without the service specs that it declares, because those can
-   * contain sensitive values.
+   * Returns a copy of the node whose description lists no declared services. These are the service
+   * specs that the application on the node has registered, and they can contain sensitive values.
    */
   static Node hide(Node node) {
     return node.withDescription(node.description().withDeclared(List.of()));
   }
 
   /**
-   * Returns the spec versions that are about to be dropped from the service {@code of}, with their
-   * sensitive values replaced by placeholders.
+   * Returns copies of the {@code dropped} spec versions in which placeholders replace the sensitive
+   * values. These versions are about to be removed from the spec history of the service that is
+   * passed as {@code of}.
    */
   static List<SpecRevision> hide(List<SpecRevision> dropped, Service of) {
     if (dropped.isEmpty()) {
@@ -93,9 +94,10 @@ final class HiddenValues {
   }
 
   /**
-   * Returns a copy of the service in which the placeholders for hidden values can be compared
-   * between spec versions. Each placeholder that means "same as in the next version" is replaced by
-   * the value from that version.
+   * Returns a copy of a redacted service whose spec versions can be compared with each other.
+   * Redaction replaces an unchanged sensitive value with the placeholder "(as in the next
+   * version)". This method replaces that placeholder with whatever the next version contains, so
+   * that unchanged values are equal again.
    */
   static Service reveal(Service service) {
     List<SpecRevision> specs = newestFirst(service.history());

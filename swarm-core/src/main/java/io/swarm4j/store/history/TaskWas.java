@@ -94,8 +94,9 @@ record TaskWas(
   }
 
   /**
-   * Returns the status reason to store once for a group of similar task changes. Returns null for
-   * "in progress" and "awaiting predecessor", which are reconstructed from other fields.
+   * Returns the part of a status reason that can be stored once for many similar task changes. This
+   * is null for {@code InProgress} and {@code AwaitingPredecessor}, which are reconstructed from
+   * other fields. Any other reason is returned unchanged.
    */
   private static @Nullable Reason common(@Nullable Reason reason) {
     return reason instanceof Reason.InProgress || reason instanceof Reason.AwaitingPredecessor

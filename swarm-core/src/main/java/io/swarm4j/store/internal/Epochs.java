@@ -63,9 +63,10 @@ public final class Epochs {
   }
 
   /**
-   * Returns a copy of a restored or recovered state whose revision has jumped ahead of all
-   * revisions that may have been lost. The copy has the same objects and change history, and its
-   * cluster is marked as {@linkplain FormerLeases#recovered recovered}.
+   * Returns a copy of a restored or recovered state with a much higher revision. The swarm may have
+   * made later commits that are now lost, and the jump keeps their revision numbers from being used
+   * again. The copy has the same objects and change history, and its cluster is marked as
+   * {@linkplain FormerLeases#recovered recovered}.
    */
   public static View begin(View state, Instant now) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));

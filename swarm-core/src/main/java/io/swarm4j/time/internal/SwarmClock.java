@@ -130,8 +130,8 @@ public final class SwarmClock implements Loop {
     managers.values().forEach(clock -> votes.add(clock.origin()));
     RemoteClock before = leader;
     while (before != null && votes.size() < all.size()) {
-      // Counts the previous swarm time as the vote of each manager that has not reported its clock
-      // yet.
+      // Fills in a reading for each manager that has not reported its clock yet, so that the median
+      // covers all managers. The previously agreed swarm time serves as that reading.
       votes.add(before.origin());
     }
     agree(all.size() < 2 || votes.isEmpty() ? null : median(votes, before));

@@ -74,8 +74,9 @@ final class ServiceBook {
   }
 
   /**
-   * Records the ports and addresses of a stored service as allocated, and returns a description of
-   * each conflict. All tasks must have been restored before this call.
+   * Marks the ports and virtual addresses that a stored service already has as allocated. Returns a
+   * message for each port or address that is unavailable, for example because another service has
+   * it. The addresses of all stored tasks must have been restored before this call.
    */
   List<String> restore(State state, Service service) {
     List<String> defects = new ArrayList<>();

@@ -67,7 +67,8 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
 
   @Override
   public void end() {
-    // Keeps the address block, because the next leader uses the same one.
+    // Does not release the swarm's block of loopback addresses when this manager stops leading,
+    // because the next leader uses the same block.
   }
 
   /** Releases the address block, so that other swarms can lease it. */

@@ -150,8 +150,8 @@ public final class AddressAllocator {
   }
 
   /**
-   * Releases an address that was never used, so that it can be reused without a cool-down. See
-   * {@link AddressPool#giveBack}.
+   * Releases an address that was allocated but never used. Unlike other released addresses, it can
+   * be allocated again immediately. See {@link AddressPool#giveBack}.
    */
   public void giveBack(NetworkId network, Ip ip, Id holder) {
     AddressPool pool = poolOf(network, ip);

@@ -133,7 +133,8 @@ public final class Balancer implements AutoCloseable {
     try {
       timer.cancel(false);
     } catch (RejectedExecutionException e) {
-      // Ignores the rejection, because closing the balancer has already discarded the timer.
+      // Ignores the exception. The event loop rejects the cancellation only if the balancer is
+      // closed, and closing has already discarded the timer.
     }
   }
 

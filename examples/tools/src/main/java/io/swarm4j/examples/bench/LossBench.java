@@ -21,9 +21,11 @@ import java.util.stream.Stream;
 
 /**
  * Counts the requests that fail while services with three replicas are updated, rolled back,
- * drained and scaled under steady load. Requests use both keep-alive and new connections. Ten
- * services are changed at once, half of them with start-first updates, so each sample counts as ten
- * runs. Every failed request is printed immediately with its cause.
+ * drained and scaled under steady load. Requests use both keep-alive and new connections. Every
+ * failed request is printed immediately with its cause.
+ *
+ * <p>Each operation is applied to ten services at once, and is therefore reported as ten runs. Half
+ * of the services use start-first updates.
  *
  * <p>{@link #drainOfMany} instead drains the nodes of a swarm with a thousand tasks, one after
  * another.

@@ -196,8 +196,9 @@ final class PlaceBench {
   }
 
   /**
-   * Returns the CPU seconds from adding the nodes, for which all tasks are waiting, until every
-   * task is assigned in the committed state.
+   * Measures the CPU time, in seconds, that it takes to schedule all tasks and commit their
+   * assignments. The store starts without nodes, so that all tasks are pending. The measurement
+   * begins when the nodes are added.
    */
   private double apply() {
     VirtualTime time = new VirtualTime(1, NOW);

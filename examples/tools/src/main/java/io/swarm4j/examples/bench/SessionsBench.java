@@ -69,7 +69,8 @@ final class SessionsBench implements AutoCloseable {
   private void measure() throws IOException, InterruptedException {
     List<BenchProcess> managers =
         IntStream.rangeClosed(1, MANAGERS).mapToObj(i -> start("m" + i)).toList();
-    // This is the only worker node that keeps the network state it receives.
+    // Starts one worker node that keeps the network state it receives. All other workers run in the
+    // Fleet, and only count the received bytes.
     BenchProcess worker = start("w1");
     connect(managers, worker);
     deploy(managers.get(0));

@@ -138,8 +138,9 @@ final class Snapshot {
   }
 
   /**
-   * Records whether a service has a roll-out that is in progress or stalled. Jobs are skipped
-   * because they have no roll-outs, although a rollback sets their update status in both swarms.
+   * Records whether a service has an update or rollback that is in progress or stalled. Jobs are
+   * skipped, because they have no rolling updates. Their update status is misleading, because both
+   * Docker and Swarm4J set it when a job is rolled back.
    */
   private void noteRollOut(JsonNode service, JsonNode tasks) {
     String state = service.at("/UpdateStatus/State").asText();
@@ -210,8 +211,9 @@ final class Snapshot {
   }
 
   /**
-   * Replaces the ids in a text by names, and the addresses and ports that the swarm chose by
-   * placeholders. Subnets in 10.77.0.0/16 are kept, because the command sequences specify them.
+   * Normalizes a text so that the outputs of two swarms can be compared. Ids are replaced by names.
+   * Addresses and ports that the swarm chose are replaced by placeholders. Subnets in 10.77.0.0/16
+   * are kept, because the commands that are run on both swarms specify them explicitly.
    */
   String normal(String text) {
     return ID.matcher(text)

@@ -159,8 +159,9 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Takes a backup and then restarts a random member, so that the member's work gets new lease
-   * holders and fencing tokens that the backup does not contain.
+   * Takes a backup, and then restarts a random member to make the backup outdated. The restart
+   * replaces the member's tasks, so the swarm issues leases and fencing tokens that the backup does
+   * not contain.
    */
   private void backUpAndMoveOn() throws IOException, InterruptedException {
     backedUp = Instant.now().minus(failover);

@@ -90,7 +90,7 @@ final class FieldRules<C> {
   }
 
   /**
-   * Returns the names of all record components of the spec types that have a rule, in the format of
+   * Returns the names of all spec fields for which the allow-list has a rule, in the format of
    * {@link #key}.
    */
   Set<String> decided() {

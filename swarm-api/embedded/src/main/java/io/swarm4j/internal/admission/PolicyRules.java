@@ -74,8 +74,8 @@ record PolicyRules(ScopePolicy policy) {
   }
 
   /**
-   * Returns the spec with the policy's node constraints added, replacing any constraints that an
-   * earlier policy added.
+   * Returns the spec with the node constraints of the scope's policy added to its placement.
+   * Constraints that an earlier policy of the scope has added are removed first.
    */
   ServiceSpec placed(ServiceSpec spec) {
     Placement placement = spec.task().placement();

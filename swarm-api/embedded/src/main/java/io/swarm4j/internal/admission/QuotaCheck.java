@@ -56,7 +56,9 @@ public final class QuotaCheck {
    */
   void check(Check check, ServiceSpec spec, @Nullable ServiceSpec present) {
     if (!state.confinedTo().isEmpty()) {
-      return; // Skips the label-based quotas for a tenant's scope, which has its own quota.
+      // Skips the check for a tenant's services. The cluster's quotas, which select services by
+      // label, do not apply to them, because the tenant's scope has its own quota.
+      return;
     }
     for (Quota quota : state.cluster().spec().quotas()) {
       if (quota.covers(spec)) {

@@ -127,7 +127,9 @@ final class QuotaUsage {
           running.stream()
               .map(each -> ofTask(each, resource))
               .sorted(Comparator.reverseOrder())
-              .limit(tasks) // Ignores surplus tasks, because they are about to stop.
+              // Counts no more running tasks than the service should have. Any further tasks are
+              // about to stop.
+              .limit(tasks)
               .reduce(0L, QuotaAmounts::sum);
       long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
       // Also counts the usage of the spec from before the pending update. All tasks except the
@@ -192,8 +194,8 @@ final class QuotaUsage {
     if (spec.mode().isJob()) {
       return product(slots, runs(service));
     }
-    // Counts the extra tasks of an update or rollback except for one, so that a scope that has
-    // reached its quota can still update a service without downtime.
+    // Adds the extra tasks that run during an update or rollback. One extra task is not counted, so
+    // that a scope that has reached its quota can still update a service without downtime.
     long extra =
         Math.max(extra(spec.effectiveUpdate(), slots), extra(spec.effectiveRollback(), slots));
     return slots + Math.max(0, Math.max(extra, canaries(whole, service)) - 1);

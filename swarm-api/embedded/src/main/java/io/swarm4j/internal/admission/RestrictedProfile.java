@@ -120,9 +120,10 @@ public record RestrictedProfile(
   }
 
   /**
-   * Returns whether the tasks of a service are certain to run in containers. The scheduler prefers
-   * nodes that have registered the image as local code, so no eligible node may have done so, and
-   * at least one must be able to pull images.
+   * Returns whether the tasks of a service are certain to run in containers. This requires that at
+   * least one eligible node can pull images. It also requires that no eligible node has registered
+   * local code under the image's name. The scheduler would prefer such a node, and the task would
+   * run there without a container.
    */
   private static boolean runsInContainers(List<Node> all, ServiceSpec spec) {
     String image = ImageSupport.normalized(spec.task().container().image());

@@ -101,9 +101,9 @@ final class ScopeQuotas {
   }
 
   /**
-   * Rejects a service whose usage of a limited resource is unbounded, for example because it has no
-   * memory limit. A service that was stored before the quota was set is accepted as long as it does
-   * not grow.
+   * Rejects a service that does not bound its usage of a resource for which the scope has a quota.
+   * An example is a service without a memory limit in a scope with a memory quota. An existing
+   * service that already lacked the bound is accepted as long as its number of tasks does not grow.
    */
   private void requireCountable(@Nullable Service before, Service after) {
     boolean grows =

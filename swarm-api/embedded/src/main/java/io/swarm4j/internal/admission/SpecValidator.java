@@ -66,7 +66,8 @@ public final class SpecValidator {
   /**
    * Creates a validator for the given state.
    *
-   * @param unanswerable returns a fault for each probe of a container that no node could execute
+   * @param unanswerable checks the health probes of a container spec, and returns a validation
+   *     error for each probe that no node can execute
    * @param together the services that are created or changed in the same request and may refer to
    *     each other
    */
@@ -408,7 +409,10 @@ public final class SpecValidator {
     network(state, spec, null, surroundings);
   }
 
-  /** Validates a network that the request has already written to the state. */
+  /**
+   * Validates a network that the current request has already written to the state. The network is
+   * not treated as conflicting with its own stored copy.
+   */
   static void storedNetwork(State state, Network network, NetworkSurroundings surroundings) {
     network(state, network.spec(), network.id(), surroundings);
   }

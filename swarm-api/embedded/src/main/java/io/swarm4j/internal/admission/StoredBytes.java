@@ -111,9 +111,9 @@ final class StoredBytes {
   }
 
   /**
-   * Returns whether a change is exempt from the storage limits. A scope (tenant) that has exhausted
-   * its storage budget must still be able to remove services, cancel job runs, and promote or abort
-   * service updates that are on hold.
+   * Returns whether a change is exempt from the storage limits. A tenant that has reached its limit
+   * must still be able to remove services, cancel job runs, and promote or abort a service update
+   * that is on hold.
    */
   private static boolean isAlwaysAllowed(Change change) {
     if (change.before() instanceof StoredRecord was && change.after() instanceof StoredRecord now) {

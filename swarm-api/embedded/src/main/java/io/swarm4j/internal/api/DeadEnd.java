@@ -35,8 +35,9 @@ final class DeadEnd {
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   /**
-   * How long tasks may keep crashing after all other services, which they might need, have become
-   * ready.
+   * How long crashing tasks are tolerated before the wait for the stack gives up. The time starts
+   * only after all other services have become ready, because a task may crash merely because a
+   * service that it needs is missing.
    */
   private static final Duration CRASH_GRACE = Duration.ofSeconds(10);
 

@@ -116,8 +116,9 @@ final class JobCall {
     }
 
     private boolean isQueuedIn(State state, Service job) {
-      // Recomputes the id of the queue entry until the call is accepted, because the job may be
-      // replaced until then.
+      // Computes the id of the record that represents this request in the job's queue. The id
+      // depends on the job's id, which changes if the job is removed and created again. It is
+      // therefore recomputed until the leader has accepted the request.
       if (ticket == null || step != Step.ACCEPTED) {
         ticket = CallQueue.ticketId(job, id);
       }

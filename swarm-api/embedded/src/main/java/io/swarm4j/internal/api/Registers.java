@@ -52,8 +52,9 @@ public final class Registers implements RegisterClient {
   private static final String LABEL = "register";
 
   /**
-   * The value that is reported when only one of a register's two objects exists. No operation
-   * writes this value, so the checker reports a violation.
+   * The value that a read returns if a register consists of two objects and only one of them
+   * exists. No operation writes this value, so the linearizability checker reports such a read as a
+   * violation.
    */
   private static final int TORN = -2;
 

@@ -93,7 +93,9 @@ public record StacksApi(Host host) implements Stacks {
           host.submit(
               tx -> {
                 deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
-                throw refused; // Throwing discards the trial deployment.
+                // Throws to roll back the transaction, because the deployment was run only to find
+                // further errors.
+                throw refused;
               }));
     } catch (ComposeException more) {
       return more.composeFaults().equals(refused.composeFaults()) ? refused : refused.with(more);

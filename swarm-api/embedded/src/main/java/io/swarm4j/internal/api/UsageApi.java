@@ -34,8 +34,8 @@ public record UsageApi(Host host) {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /**
-   * A dummy target for the request stream. The leader answers a usage query itself instead of
-   * routing it to a node.
+   * A placeholder node id for usage queries. A query is sent over a stream, and opening a stream
+   * requires a target node. The leader answers the query itself instead of routing it to that node.
    */
   private static final NodeId NO_NODE = new NodeId(0, 0);
 

@@ -77,8 +77,8 @@ public final class Components {
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
         new CallQueue(),
-        // The updater runs before the reconcilers that replace tasks, so that they see whether a
-        // failure has paused the update.
+        // The updater must precede the reconcilers that replace tasks. If a failed task makes the
+        // updater pause an update, they then already see the pause.
         new Updater(restarts),
         new ServiceOrchestrator(restarts),
         new DependencyGate(),

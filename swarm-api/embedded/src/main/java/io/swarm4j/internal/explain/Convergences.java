@@ -189,8 +189,9 @@ public record Convergences(
   }
 
   /**
-   * Returns the time at which the canary tasks of an update that is on hold will have run long
-   * enough to count as running.
+   * Returns the time from which the service's canary tasks count as running steadily. This is
+   * {@code steady} after the held update entered its current stage. Returns {@link Instant#MIN} if
+   * the service has no canaries.
    */
   private Instant steadyAt(Service service, Hold hold) {
     return service.canarySlots().isEmpty() ? Instant.MIN : hold.since().plus(steady);

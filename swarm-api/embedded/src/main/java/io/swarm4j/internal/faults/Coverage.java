@@ -142,8 +142,10 @@ final class Coverage {
   }
 
   /**
-   * Returns whether every rule that applies between {@code task} and {@code backend} also applies,
-   * in the same direction, between {@code node} and {@code backend}.
+   * Returns whether the fault rules for a task's traffic would still apply if the traffic appeared
+   * to come from {@code node}, as it does behind the load balancer. Each rule that matches the
+   * traffic between {@code task} and {@code backend} must also match the traffic between {@code
+   * node} and {@code backend}, in the same direction.
    */
   private static boolean agree(List<Rule> rules, Peer task, Peer node, Peer backend) {
     return rules.stream()

@@ -38,8 +38,9 @@ public final class Causes {
   }
 
   /**
-   * Extracts the cause from the status message of an update. For example, {@code update paused due
-   * to failure} yields {@code of failure}.
+   * Converts the status message of an update into a phrase that can follow the word "because". For
+   * example, {@code update paused due to failure} yields {@code of failure}. A message without "due
+   * to" is returned unchanged.
    */
   static String ofRollout(String message) {
     int cause = message.indexOf(" due to ");
@@ -76,8 +77,8 @@ public final class Causes {
   }
 
   /**
-   * Returns why a task was created to replace another task, such as an update or a move. Returns an
-   * empty string if the task records no such takeover.
+   * Returns the reason why a task was created to replace a running task, for example "its service
+   * has a new spec". Returns an empty string if the task was not created to replace a running task.
    */
   static String ofOrigin(Task task) {
     Takeover takeover = task.takeover();

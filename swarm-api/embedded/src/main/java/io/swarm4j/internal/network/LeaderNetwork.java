@@ -112,7 +112,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     return NetworkSurroundings.NONE.withCarried(AddressPlan.overlays(state));
   }
 
-  /** Arranges for the data plane to start when {@code manager} first becomes leader. */
+  /**
+   * Registers a listener that starts the user-space data plane when {@code manager} first becomes
+   * leader. The data plane carries the traffic of the tasks on this machine.
+   */
   @Override
   public void follow(Manager manager) {
     manager

@@ -3,12 +3,14 @@ package io.swarm4j.internal.records;
 import java.time.Duration;
 
 /**
- * Detects a feedback loop in which a controller's writes keep triggering further calls for the same
- * record, and computes how long to pause the controller. This class is not thread-safe.
+ * Detects a controller that keeps triggering itself, and computes how long to pause it. Such a
+ * feedback loop arises when each call of the controller for a record writes changes that cause
+ * another call for that record. This class is not thread-safe.
  *
- * <p>A call counts towards the loop if it changes a service or another object that the swarm acts
- * on. A call that changes only records counts if the controller's own writes were its only trigger.
- * A call triggered by the controller's timer never counts.
+ * <p>The class counts the calls that may be part of a loop. It counts a call that changes a service
+ * or another object that the swarm acts on. It counts a call that changes only records if nothing
+ * but the controller's own writes triggered that call. It never counts a call that the controller's
+ * timer triggered.
  */
 final class ControllerFeedback {
   /**

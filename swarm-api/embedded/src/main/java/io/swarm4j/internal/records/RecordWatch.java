@@ -92,8 +92,9 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
       gone.remove(record.name());
       Meta before = reported.get(record.name());
       if (before != null && !before.createdAt().equals(record.meta().createdAt())) {
-        // Reports a removal first, because the record was removed and created again while it was
-        // not being watched.
+        // Reports the removal of the old record before reporting the new one. The different
+        // creation time shows that the record was removed and created again while it was not being
+        // watched.
         report(record.name(), null);
       }
       if (before == null || before.version() != record.meta().version()) {

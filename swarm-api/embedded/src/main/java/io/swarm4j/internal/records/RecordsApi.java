@@ -42,8 +42,9 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
   }
 
   /**
-   * Casts a {@link Records} instance that a user passed in to its implementation, and checks that
-   * the user's host may access its scope.
+   * Casts a user-supplied {@link Records} instance to this implementation. Also checks that the
+   * caller, represented by {@code user}, may access the records. Only the operator may access the
+   * records of another scope.
    */
   static <T> RecordsApi<T> of(Host user, Records<T> records) {
     if (!(records instanceof RecordsApi<T> own)) {

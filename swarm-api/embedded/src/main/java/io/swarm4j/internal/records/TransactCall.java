@@ -213,9 +213,10 @@ public final class TransactCall {
    * Returns whether this manager must catch up with the leader before it calls the user's
    * transaction function.
    *
-   * <p>If the caller has described the request's content, a retry of a committed request must not
-   * call the function again. A retry is recognized by a stored record of the commit (its receipt),
-   * which a follower may not have received yet.
+   * <p>If the caller has supplied both a request id and a text that identifies the request's
+   * content, a retry of a committed request must not call the function again. The manager
+   * recognizes a retry by a record that the first commit has stored. A follower that lags behind
+   * may not have received that record yet.
    */
   private boolean mayOverlookRepeat() {
     return !passedBarrier

@@ -32,8 +32,9 @@ final class JsonArrayStream<T> {
   }
 
   /**
-   * Returns a complete response if the array fits in one chunk. Otherwise, returns a streamed
-   * response that serializes the items again from the start, once the client is ready.
+   * Returns a response whose body is a JSON array of the items. An array that fits in one chunk is
+   * returned as a complete body. For a larger array, the partly serialized chunk is discarded, and
+   * all items are streamed once the client is ready to read.
    *
    * @param form serializes an item as JSON that ends with a newline
    */

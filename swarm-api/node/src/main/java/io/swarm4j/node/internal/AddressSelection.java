@@ -71,8 +71,9 @@ public record AddressSelection(
   }
 
   /**
-   * Returns a copy with the builder settings that have changed since the previous start. Call
-   * {@link #settle} on the result to choose concrete addresses.
+   * Returns a copy that adopts each address setting of the node's builder that has changed since
+   * the node last started. {@code now} holds the builder's current settings. Call {@link #settle}
+   * on the result to choose concrete addresses.
    */
   AddressSelection reconfigured(NodeAddresses now) {
     HostPort listen = latest(now, NodeAddresses::listen);

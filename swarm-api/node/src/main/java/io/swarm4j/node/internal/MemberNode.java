@@ -135,8 +135,8 @@ public final class MemberNode implements AutoCloseable {
   private @Nullable MeetService members;
 
   /**
-   * Completes when the agent may start. A node with a member list must wait until its cluster has
-   * formed.
+   * Completes when this node's agent may start. A node that forms a cluster from a configured list
+   * of managers waits until that cluster has formed. Any other node does not wait.
    */
   private volatile CompletableFuture<@Nullable Void> inUse =
       CompletableFuture.completedFuture(null);

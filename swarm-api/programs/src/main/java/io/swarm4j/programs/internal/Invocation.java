@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program and the arguments that a service's tasks run. This is normally the image's program.
- * If the service names another command, that command runs instead, as with the entrypoint scripts
- * of official images.
+ * The program and the arguments that a service's tasks run. By default, this is the program that
+ * the image defines. If the service's spec names another command, that command runs instead. The
+ * entrypoint scripts of official Docker images behave in the same way.
  */
 record Invocation(ProgramSpec program, List<String> args) {
   private static final Pattern SHELL = Pattern.compile("(/usr)?(/bin/)?(ba|da|a)?sh");

@@ -362,9 +362,11 @@ final class ProgramTask implements TaskExtension {
   }
 
   /**
-   * Returns whether any socket listens on the port at the wildcard address. If that socket belongs
-   * to this task, kills the task, because it blocks the port for all other tasks and services on
-   * this machine. Always returns false if {@code place} is on 127.0.0.1.
+   * Returns whether any socket listens on the wildcard address at the port of {@code place}. Always
+   * returns false if {@code place} is on 127.0.0.1.
+   *
+   * <p>As a side effect, this method kills the task if the socket is the task's own. Such a socket
+   * blocks the port for all other tasks and services on this machine.
    */
   private boolean isOnAllAddresses(InetSocketAddress place) {
     Process process = leader;

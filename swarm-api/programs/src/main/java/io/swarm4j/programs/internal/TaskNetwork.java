@@ -102,8 +102,9 @@ final class TaskNetwork {
   }
 
   /**
-   * Returns the task's addresses on this machine other than the first. The program does not listen
-   * on them itself.
+   * Returns all addresses that the task has on this machine, except the first. The task's program
+   * listens only on the first address, so connections to the returned addresses must be forwarded
+   * to it.
    */
   List<Ip> furtherAddresses() {
     return shared != null ? List.of() : addresses.subList(1, addresses.size());

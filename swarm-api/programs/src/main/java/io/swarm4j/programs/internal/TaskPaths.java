@@ -79,9 +79,10 @@ final class TaskPaths {
   }
 
   /**
-   * Maps an absolute working directory to a path on this machine. The result is below the task's
-   * root folder if the directory is inside a mount, or if a service with Docker Compose semantics
-   * names a directory that does not exist on this machine. Otherwise the path is unchanged.
+   * Maps a task's absolute working directory to a path on this machine. The path is moved below the
+   * task's root folder in two cases, and is otherwise returned unchanged. The first case is a
+   * directory inside one of the task's mounts. The second is a directory that does not exist on
+   * this machine, if the service runs with Docker Compose semantics.
    */
   Path workingDir(String path) {
     boolean mounted =

@@ -90,8 +90,9 @@ final class TaskRoot {
   }
 
   /**
-   * Turns {@code place} into a real folder that has a symbolic link to each entry of {@code shown},
-   * which is the folder that a mount makes visible at that path.
+   * Makes {@code place} a real folder that looks like the folder {@code shown}, by creating a
+   * symbolic link to each entry of {@code shown}. Links for nested mounts can then be added without
+   * modifying the mounted folder. If {@code shown} is null or not a folder, no links are created.
    */
   private static void mirror(Path place, @Nullable Path shown) throws IOException {
     if (Files.isSymbolicLink(place)) {

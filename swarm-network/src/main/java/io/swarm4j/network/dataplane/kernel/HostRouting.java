@@ -15,11 +15,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Maintains the routes to overlay networks in a separate routing table, so that the host's own
- * traffic to the same addresses keeps using the host's routes. All methods block.
+ * Maintains the routes to overlay networks in a separate routing table. An overlay's subnet may
+ * overlap with a network of the host, and the host's own traffic must keep using the host's routes.
+ * All methods block.
  *
- * <p>The table applies to packets that {@link Steering} has marked, to packets from the node's
- * address on an overlay, and, as a last resort, to packets for which the host has no route.
+ * <p>The table is used for packets that {@link Steering} has marked, and for packets whose source
+ * is the node's address on an overlay. It is also the last resort for packets for which the host
+ * has no route.
  */
 final class HostRouting {
   private static final String TABLE = "5344";

@@ -355,7 +355,10 @@ public record KernelConfig(
       this(id, namespace, services, gateway, null);
     }
 
-    /** Creates a task that keeps its default route and needs no DNS redirection. */
+    /**
+     * Creates the network configuration of a local task whose default route is left unchanged and
+     * whose DNS queries need no redirection.
+     */
     public LocalTask(String id, NetworkNamespace namespace, List<VirtualService> services) {
       this(id, namespace, services, null);
     }

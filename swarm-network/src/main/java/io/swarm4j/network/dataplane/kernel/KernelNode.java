@@ -57,8 +57,9 @@ public final class KernelNode {
   private final Map<TaskId, NetworkNamespace> namespaces = new TreeMap<>();
 
   /**
-   * The network namespace that was most recently passed to {@link #joined} for each task. The
-   * task's networking is set up in that namespace, unless the task leaves the namespace first.
+   * The latest network namespace that was passed to {@link #joined} for each task. The setup of a
+   * namespace is asynchronous. It is skipped if this map shows that the task has left the namespace
+   * in the meantime.
    */
   private final Map<TaskId, NetworkNamespace> joining = new TreeMap<>();
 
@@ -269,9 +270,11 @@ public final class KernelNode {
 
   /**
    * Returns whether the kernel has all of the task's networks set up with this node's current
-   * addresses. A configuration that is still being applied must contain these addresses, too. The
-   * addresses are compared because the node gets a new address on a network if its last task there
-   * left before this task arrived.
+   * addresses. If a new configuration is being applied, it must contain these addresses too.
+   *
+   * <p>It is not enough that a network exists in the kernel, because the node's address on it may
+   * be outdated. The node gives up that address when its last task leaves the network, and gets a
+   * new address for the next task.
    */
   private boolean isReady(Task task) {
     Task known = view.task(task.id());

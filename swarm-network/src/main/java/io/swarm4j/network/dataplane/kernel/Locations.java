@@ -56,8 +56,8 @@ final class Locations {
   }
 
   /**
-   * Updates the locations for changes of the state, and returns the networks on which an address
-   * was added, removed or moved.
+   * Applies changes of the swarm's state to the record of which node has which address. Returns the
+   * networks on which an address was added, removed or moved to another node.
    */
   Set<NetworkId> apply(List<Change> changes) {
     Set<NetworkId> touched = new TreeSet<>();

@@ -488,8 +488,9 @@ record NatTable(
     String bound = Kind.BOUND.key(family) + " vmap @" + Kind.BOUND.map;
     String port = Kind.PORT.key(family) + " vmap @" + Kind.PORT.map;
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
-    // This rule translates the connections from tenants' tasks to published ports on any node.
-    // IsolationTable has marked these connections.
+    // This rule applies DNAT when a tenant's task connects to a published port, even if the
+    // destination is another node's address. It recognizes such connections by the packet mark that
+    // IsolationTable sets.
     String ofScope = "iifname \"s4jb*\" " + Steering.MARKED + " " + port;
     createHook(
         "prerouting",

@@ -10,8 +10,9 @@ import java.util.List;
  * A network namespace on this machine.
  *
  * @param path the file that represents the namespace; empty for the namespace of this process
- * @param identity the target that the symbolic link {@code path} has while it still refers to this
- *     namespace; empty if the file can never refer to another namespace
+ * @param identity the expected target of the symbolic link {@code path}. A different target shows
+ *     that the path now refers to another namespace, for example because a process id was reused.
+ *     The value is empty if the path can never refer to another namespace
  */
 public record NetworkNamespace(String path, String identity) {
   /** The network namespace of this process. */

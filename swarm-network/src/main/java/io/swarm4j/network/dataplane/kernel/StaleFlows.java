@@ -11,13 +11,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The part of a {@link NatTable} that moves a UDP flow to another task after the flow's task is
- * gone.
+ * The rules of a {@link NatTable} that redirect a UDP flow to another task when the task that
+ * served the flow is gone.
  *
- * <p>Connection tracking keeps a flow on its endpoint for as long as the client keeps sending, and
- * nft cannot delete a flow. Instead, these rules put the flow's next packets into another
- * connection tracking zone, where they start a new flow. The packet that reveals the flow as stale
- * still goes to the old endpoint.
+ * <p>Connection tracking sends a flow to the same task for as long as the client keeps sending, and
+ * nft cannot delete a connection tracking entry. These rules therefore put the flow's later packets
+ * into another connection tracking zone, where the kernel treats them as a new flow. The rules
+ * detect a stale flow only when one of its packets arrives, and that packet still goes to the old
+ * task's address.
  */
 final class StaleFlows {
   /**
@@ -176,9 +177,7 @@ final class StaleFlows {
     return pairs;
   }
 
-  /**
-   * Returns all pairs of a published UDP port and the address of one of its endpoints in the table.
-   */
+  /** Returns one (port, address) pair for each endpoint of each published UDP port in the table. */
   private static Set<String> udpPorts(NatTable table) {
     Set<String> pairs = new TreeSet<>();
     for (Kind kind : List.of(Kind.PORT, Kind.BOUND)) {

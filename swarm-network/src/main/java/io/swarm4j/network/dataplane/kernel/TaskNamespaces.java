@@ -26,7 +26,8 @@ final class TaskNamespaces {
   private static final Logger log = LoggerFactory.getLogger(TaskNamespaces.class);
 
   /**
-   * The number of calls of {@link #closeIdleSessions} for which an unused nft session stays open.
+   * The idle limit of an {@code nft} session, measured in calls of {@link #closeIdleSessions}. A
+   * session is closed when it has been unused for more than this number of calls.
    */
   static final int IDLE_ROUNDS = 6;
 

@@ -42,8 +42,9 @@ final class Confirmations implements LeaderState {
   }
 
   /**
-   * Returns the milliseconds since the follower last confirmed the leader, or one day if it never
-   * has.
+   * Returns the age, in milliseconds, of the latest request that the follower answered while it
+   * recognized this leader. Returns one day's worth of milliseconds if the follower has never done
+   * so.
    */
   synchronized long unconfirmedMillis() {
     return confirmed == null ? Division.NEVER.toMillis() : confirmed.elapsedTimeMs();

@@ -53,8 +53,9 @@ final class RateLimiter {
   }
 
   /**
-   * Charges the processing time of a request, which delays later requests. The charge is capped at
-   * the cost of a write, because the request may have spent the time waiting.
+   * Adds the processing time of a request to the accumulated cost, which delays later requests. The
+   * added cost is at most the fixed cost of one write request, because the request may have spent
+   * its time waiting instead of computing.
    */
   void worked(long nanos, long now) {
     charge(Duration.ofNanos(Math.min(PER_WORK * nanos, PER_WRITE.toNanos())), now);

@@ -10,8 +10,9 @@ import io.swarm4j.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A virtual node for the routes that serve a tenant. It acts as a manager but is not a node of the
- * swarm, and it exposes only the {@code Swarm} that is confined to the tenant's scope.
+ * Presents a tenant's scope to the Engine API's request handlers as if it were a manager node. No
+ * such node exists in the swarm. The handlers get only a {@code Swarm} that is confined to the
+ * tenant's scope.
  */
 public record ScopeSeat(Swarm swarm) implements NodeSeat {
 

@@ -68,8 +68,9 @@ public final class TaskRoutes {
   }
 
   /**
-   * Returns whether any task belongs to a very large service. Each task's JSON repeats the spec, so
-   * buffering such a list could take many times the memory of the swarm's state.
+   * Returns whether any of the tasks belongs to a service that takes up more than 128 KiB. The JSON
+   * of such tasks is not cached. Each task's JSON repeats the service's spec, so the list could
+   * take many times as much memory as the swarm's state.
    */
   private static boolean haveLargeSpecs(List<Task> tasks, View view) {
     return tasks.stream()

@@ -74,8 +74,9 @@ public final class ManagerGroup {
   private static final int TRIES = 100;
 
   /**
-   * How long a suggested address overrides the address in the state. The time is enough for an
-   * election, and for the new leader to record the address.
+   * How long a Raft address that a manager has reported for itself overrides that manager's address
+   * in the swarm's state. The time is enough for an election, and for the new leader to store the
+   * reported address.
    */
   private static final Duration SUGGESTED_FOR = Duration.ofSeconds(30);
 

@@ -81,8 +81,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   /**
-   * Returns the messages that apply the updates to a worker node whose needed part of the network
-   * state has changed. {@code former} selects the part that the worker had before.
+   * Returns the messages that bring a worker node up to date when it needs a different part of the
+   * network state than before. {@code former} selects the part that the worker has had so far. The
+   * messages also carry the given updates.
    */
   List<FromManager> changeFrom(NetworkInterest former, List<Update> updates) {
     return messages(steps(former, candidates(former, updates)), true);

@@ -210,8 +210,9 @@ public final class NetworkStatePublisher {
   }
 
   /**
-   * Marks the nodes that may need a different part of the network state because the given object
-   * has changed.
+   * Marks the nodes for which the needed part of the network state must be recomputed after a
+   * change of the given object. A task affects its own node, and the ingress network affects all
+   * subscribed nodes.
    */
   private void touch(StoreObject object) {
     if (object instanceof Task task && task.nodeId() != null) {

@@ -102,8 +102,10 @@ public final class NetworkStateReceiver {
   }
 
   /**
-   * Switches the data plane to the received objects after the node's own manager has stopped. Does
-   * nothing if these objects are incomplete, or older than the manager's last state.
+   * Switches the data plane to the network state that was received from the leader. This method is
+   * called after the manager on this node has stopped, because the data plane used that manager's
+   * state until then. Does nothing if the received state is incomplete, or older than the manager's
+   * last state.
    */
   public void takeOver() {
     if (complete >= state.view().revision()) {

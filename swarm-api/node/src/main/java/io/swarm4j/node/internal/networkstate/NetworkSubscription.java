@@ -43,8 +43,8 @@ public final class NetworkSubscription {
   }
 
   /**
-   * Sends the worker node those changes of a network state update that its data plane needs, and
-   * returns whether any message was sent.
+   * Sends the worker node the changes in a publication that its data plane needs. A publication is
+   * one set of updates to the network state. Returns whether any message was sent.
    */
   boolean follow(Publication publication) {
     List<FromManager> messages = publication.messagesFor(interest, resumable);

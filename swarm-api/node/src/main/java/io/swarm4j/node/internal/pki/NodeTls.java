@@ -87,9 +87,10 @@ public final class NodeTls {
   }
 
   /**
-   * Returns a client context for contacting another manager from the member list. The context
-   * accepts any server certificate, because the peer is authenticated by a {@link ClusterSecret}
-   * proof that is bound to the certificate.
+   * Returns a TLS client context for contacting another manager on the configured list of cluster
+   * members. The context accepts any server certificate. The server is authenticated after the
+   * handshake instead, by proving that it knows the {@link ClusterSecret}. That proof is valid only
+   * together with the server's certificate.
    */
   public static SslContext meeting(Source own) {
     return client(new OwnKey(own), new JudgedLater());
@@ -216,9 +217,9 @@ public final class NodeTls {
     }
 
     /**
-     * Returns the node's certificate chain, followed by all roots that the node trusts. The roots
-     * are included because a joining node recognizes only the root whose fingerprint is in its
-     * token.
+     * Returns the node's certificate chain, followed by all root certificates that this node
+     * trusts. A joining node knows only the fingerprint of one root, from its join token. It must
+     * find that root among the returned certificates.
      */
     @Override
     public X509Certificate[] getCertificateChain(String alias) {

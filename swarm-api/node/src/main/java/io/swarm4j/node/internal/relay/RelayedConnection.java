@@ -151,8 +151,9 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Handles the end of the call. The socket is reset, unless the call ended normally after the
-   * other machine had finished sending.
+   * Handles the end of the gRPC call that relays this connection to the other machine. If the call
+   * ended normally and the other machine had finished sending, the remaining data is still written
+   * to the socket. Otherwise the socket is reset.
    */
   void ended(boolean inOrder) {
     if (over || (inOrder && heardAll)) {

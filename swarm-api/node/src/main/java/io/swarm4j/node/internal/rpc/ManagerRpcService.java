@@ -177,9 +177,9 @@ public record ManagerRpcService(
   }
 
   /**
-   * Records the addresses of a manager in the state. This happens only after the manager has been
-   * added to the Raft group, so that nodes neither call nor count a manager that could not be
-   * added.
+   * Stores the addresses of the calling manager in its node object. This method is called only
+   * after the manager has been added to the Raft group. If adding it fails, other nodes therefore
+   * do not connect to it or count it as a manager.
    */
   private Done noteWhereabouts(Transaction tx, NodeId caller, ManageRequest request) {
     Node node = requireManager(tx, caller);

@@ -286,18 +286,22 @@ public final class NodeProtocol {
         implements FromManager {}
 
     /**
-     * A change to the network state that a worker already has. The worker may have received that
-     * state in an earlier session, or from another leader.
+     * An incremental update of a worker node's copy of the network state. The worker may have
+     * received that copy in an earlier session, or from another leader. A large update is split
+     * into several messages.
      *
      * @param restart whether the data plane must rebuild its configuration from the whole state,
      *     instead of applying the individual changes
-     * @param more whether further parts follow; a rebuild happens only after the last part
-     * @param cleared the {@link StateChecksums} buckets whose objects the worker must drop first
+     * @param more whether further messages of this update follow; a rebuild happens only after the
+     *     last message
+     * @param cleared the numbers of {@link StateChecksums} buckets. The worker must drop all
+     *     objects in these buckets before it applies the rest of the message
      * @param puts batches of encoded objects, each compressed with zlib; if an id occurs more than
      *     once, the last object wins
-     * @param hashes the hashes that the worker must toggle in its checksums
-     * @param bases the ids of objects that the worker has; their concatenated encodings are the
-     *     preset dictionary of {@code puts}
+     * @param hashes the hashes of added and removed objects, which the worker must XOR into its
+     *     checksums
+     * @param bases the ids of objects that the worker already has. Their concatenated encodings are
+     *     the zlib preset dictionary for {@code puts}
      */
     @SinceLevel(3)
     record NetworkDelta(

@@ -24,8 +24,8 @@ public final class Datagrams {
   private static final Method DESCRIPTOR = Natives.method(CHANNEL, "getFD");
 
   /**
-   * How long a route that the node's JVM has returned is cached. After that, datagrams to the same
-   * destination may go to another task.
+   * How long the real address of a datagram destination is cached after the node's JVM has resolved
+   * it. The destination is then resolved again, and may lead to another task.
    */
   private static final long FRESH_NANOS = 1_000_000_000L;
 
@@ -79,9 +79,10 @@ public final class Datagrams {
   }
 
   /**
-   * Returns the task address and port that own the given port of the machine, or an empty string if
-   * no task owns it. The result is never cached, because another task can get the port as soon as
-   * it is closed.
+   * Returns the address and port inside the swarm of the task that has bound the given port of
+   * 127.0.0.1. Returns an empty string if there is no such task, or if tasks do not share
+   * 127.0.0.1. The result is never cached, because another task can bind the port as soon as it is
+   * closed.
    */
   private static String owner(InetSocketAddress place) throws IOException {
     boolean shared = Settings.MAPPED && Addresses.MACHINE.equals(place.getAddress());

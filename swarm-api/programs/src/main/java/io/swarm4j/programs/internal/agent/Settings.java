@@ -33,8 +33,9 @@ public final class Settings {
   static final String ADDRESS = FIELDS[2];
 
   /**
-   * Whether all tasks share 127.0.0.1. The task's address then exists only within the swarm, and
-   * each of its ports is mapped to a port of 127.0.0.1.
+   * Whether all tasks listen on 127.0.0.1 instead of on addresses of their own. The task's address
+   * in the swarm is then virtual and does not exist on the machine. Each port of that address is
+   * mapped to a port of 127.0.0.1.
    */
   static final boolean MAPPED = Boolean.parseBoolean(FIELDS[3]);
 
