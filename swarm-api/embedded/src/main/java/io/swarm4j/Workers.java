@@ -246,17 +246,17 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Changes the service spec of a declared worker (a singleton, sharded worker or job) that has
-     * already been added. Use it to set, for example, the constraints, stop grace period, restart
-     * policy or deadline.
+     * Changes the service spec of a worker that has already been added. A worker is a singleton, a
+     * sharded worker or a job. Use this method to set, for example, the constraints, stop grace
+     * period, restart policy or deadline.
      *
      * @param name the name of the worker
-     * @param change a function that returns the changed spec; it must not change the name, the
-     *     image or the mode, and the service must stay fenced, which means that its tasks run only
-     *     while they hold a lease
+     * @param change a function that returns the changed spec. It must not change the name, the
+     *     image or the mode. It must also keep the service fenced, so that its tasks run only while
+     *     they hold a lease
      * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if there is no such worker, or if the function
-     *     changes a part that must stay
+     *     makes a change that is not allowed
      */
     public Builder customize(String name, UnaryOperator<ServiceSpec> change) {
       ServiceSpec spec = specs.get(key(name));

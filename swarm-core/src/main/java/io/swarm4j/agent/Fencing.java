@@ -235,9 +235,9 @@ final class Fencing {
     }
 
     /**
-     * Stops the container if the lease has expired, and otherwise schedules the next check. This
-     * runs on the watchdog loop. Only the lease decides whether it has expired, so no race between
-     * a renewal and the timer can hide an expiry.
+     * Stops the task's container if the task's lease has expired, and otherwise schedules the next
+     * check. This runs on the watchdog loop. The method asks the lease itself instead of relying on
+     * the timer, so that a renewal that races with the timer cannot hide an expiry.
      */
     void check() {
       timer.cancel();

@@ -71,7 +71,8 @@ final class LogReader implements Runnable {
       boolean last = log.hasEnded();
       LogStorage.Batch batch = storage.read(position);
       if (batch.afterLoss() && skip > 0) {
-        // Some of the lines that were to be skipped have been evicted, so count them again.
+        // Recomputes how many old lines to skip to reach the requested tail, because the log's
+        // storage has meanwhile evicted some of them.
         skip = surplus();
       } else if (batch.afterLoss() && (position > 0 || snapshotEnd == 0)) {
         sink.lost();

@@ -51,12 +51,13 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Returns the problems with a spec's health probes that could never succeed on this node, such as
-   * a probe whose command does not exist. This is called before the spec is stored, so that its
-   * author gets the error immediately, and it must be cheap.
+   * Checks a spec for health probes that could never succeed on this node, such as a probe whose
+   * command does not exist. This method is called before the spec is stored, so that the spec's
+   * author gets the error immediately. It must be cheap.
    *
-   * @return the faults, with paths relative to the container spec. The list is empty if only
-   *     running a task can reveal a problem, which is the default
+   * @return the errors, with field paths relative to the container spec. The list is empty if no
+   *     problem can be detected without running a task. The default implementation returns an empty
+   *     list
    */
   default List<Fault> unanswerable(ContainerSpec spec) {
     return List.of();

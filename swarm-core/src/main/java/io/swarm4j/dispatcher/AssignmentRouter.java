@@ -189,11 +189,12 @@ final class AssignmentRouter {
   }
 
   /**
-   * Checks whether the order to stop a task must be delayed, and if so, arranges to send the order
-   * once the task's endpoint is withdrawn.
+   * Checks whether the order to stop a task must be delayed because load balancers may still send
+   * traffic to the task. If so, arranges to send the order once the task has been removed from the
+   * load balancers and its connections have closed or the drain timeout has passed.
    *
-   * <p>The stop of a task that is not running yet is never delayed. Such a task has no endpoint,
-   * and its node might otherwise start it next to another task of the same slot.
+   * <p>The order is never delayed for a task that is not running yet. Such a task receives no
+   * traffic, and during a delay its node might start it next to another task of the same slot.
    */
   private boolean mustHold(Task task, long revision) {
     if (task.state() != TaskState.RUNNING) {

@@ -331,8 +331,9 @@ final class NodeLiveness {
   }
 
   /**
-   * Schedules the tasks of a down node to be marked as orphaned if the node stays down for {@code
-   * ClusterSpec.orphanAfter}. They would otherwise remain in the history of their slots forever.
+   * Starts a timer that marks the tasks of a down node as orphaned once the node has been down for
+   * {@code ClusterSpec.orphanAfter}. Without this, the tasks would stay in the task history
+   * forever.
    */
   private void giveUpLater(Node node) {
     Control present = control;

@@ -96,7 +96,8 @@ final class ReconnectGrace {
 
   /**
    * Checks whether the leader is currently giving a node extra time to reconnect, because many
-   * nodes are reconnecting at once. If {@code node} is null, checks this for nodes in general.
+   * nodes are reconnecting at once. If {@code node} is null, checks only whether such an extension
+   * is in effect at all.
    */
   boolean covers(@Nullable Node node) {
     return lasts() && (node == null || !isSilentManager(node));

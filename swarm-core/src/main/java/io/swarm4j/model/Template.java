@@ -115,9 +115,10 @@ public final class Template {
     public static final int WORK = 20_000_000;
 
     /**
-     * The factor by which a node's limits exceed those for validating a spec. Real values can be
-     * longer than the samples used in validation, and version 0.2.0 accepted specs under a separate
-     * limit for each template.
+     * The factor by which the limits for expanding templates on a node exceed the limits for
+     * validating a new spec. A node needs more because validation uses sample values, and the real
+     * values can be longer. In addition, version 0.2.0 limited each template separately, so a spec
+     * that it accepted can exceed the limit for all templates together.
      */
     private static final int HEADROOM = 5;
 

@@ -106,9 +106,9 @@ final class Dependencies {
   }
 
   /**
-   * Checks whether a removed service must keep running for now. This is the case while another
-   * removed service that depends on it with {@code stopInReverse} still has tasks that have not
-   * stopped.
+   * Checks whether a removed service must keep running until the services that depend on it have
+   * stopped. Only dependents that were also removed, and that declare the dependency with {@code
+   * stopInReverse}, are awaited.
    */
   static boolean isHeldByDependents(State state, Service service) {
     for (Service dependent : state.in(service.scope()).services()) {

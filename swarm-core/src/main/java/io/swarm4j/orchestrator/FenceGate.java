@@ -62,12 +62,13 @@ final class FenceGate {
   }
 
   /**
-   * Returns the tasks that may still be running in the same slot of a removed service with the same
-   * name. The guarantee that two tasks of a slot never overlap thus also holds when a service is
-   * removed and created again.
+   * Returns the tasks of a removed service with the same name that may still be running in the
+   * given slot. Waiting for them ensures that two tasks of a slot never overlap, even if a service
+   * is removed and created again.
    *
-   * <p>The tasks of all slots are considered if the removed service had a different number of
-   * shards, or was declared as a different kind (such as singleton instead of shards).
+   * <p>The two services may divide their work differently. For example, their numbers of shards may
+   * differ, or one may be a singleton and the other sharded. In that case, the tasks of all slots
+   * of the removed service are considered.
    */
   static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
     Service service = tx.service(id);

@@ -164,8 +164,8 @@ final class GlobalMoves {
   }
 
   /**
-   * Checks whether the service's image has changed since a task was created, and the task's node
-   * does not qualify for the new image.
+   * Checks whether the service now uses a different image than the task, and the task's node is not
+   * eligible for new tasks because it cannot obtain that image.
    */
   static boolean lacksNewImage(State state, Service service, Node node, Task task) {
     return task.specVersion() != service.specVersion()

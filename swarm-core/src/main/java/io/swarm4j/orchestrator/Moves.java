@@ -420,9 +420,9 @@ final class Moves {
   /**
    * Returns the maximum number of a service's tasks that may move to other nodes in parallel.
    *
-   * <p>There is no limit if the service stops old tasks first but allows no task to be unavailable.
-   * No move of such a service can finish before its timeout, so all moves wait for their timeouts
-   * together.
+   * <p>There is no limit if the service has two conflicting settings: it stops an old task before
+   * starting the new one, but allows no task to be unavailable. Every move of such a service is
+   * blocked until its timeout. Starting all moves at once lets these timeouts run concurrently.
    */
   private static int mostMoves(Service service, MovePolicy policy, int wanted) {
     boolean stuck =

@@ -121,8 +121,9 @@ public final class OutdatedTasks {
   }
 
   /**
-   * Completes a task spec that version 0.1.0 stored without the hidden variables and the order of
-   * the environment. Both are copied from the earliest later spec that sets them.
+   * Returns a copy of an old task spec with the two fields that version 0.1.0 did not store: the
+   * hidden environment variables and the order of the variables. Both are copied from the oldest of
+   * the service's newer specs that sets them.
    */
   private static TaskSpec withEnv(Service service, TaskSpec old) {
     ContainerSpec first = service.spec().task().container();

@@ -7,8 +7,9 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.store.Transaction;
 
 /**
- * Deletes a manager node after a new cluster member has replaced it. Tasks of the deleted node that
- * hold a lease (a time-limited permission to run) keep that lease.
+ * Deletes the node object of a former manager after a new cluster member has taken its place. The
+ * deletion does not revoke the leases of the node's tasks. A lease is a task's time-limited
+ * permission to run.
  */
 final class ReplacedNodes {
   private ReplacedNodes() {}

@@ -152,8 +152,9 @@ final class ReplicatedServices {
   }
 
   /**
-   * Returns the numbers of the slots that must be filled. Empty slots that still have a task
-   * history are reused first, and are removed from {@code unused}.
+   * Returns the numbers of the slots that need a new task for the service to reach {@code
+   * replicas}. The slots in {@code unused} have no active task but still have a task history. They
+   * are chosen before new slot numbers, and are removed from that list.
    */
   private static int[] missing(
       Service service, List<UsedSlot> used, List<SlotKey> unused, int replicas) {

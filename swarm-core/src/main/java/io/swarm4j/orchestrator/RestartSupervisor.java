@@ -208,8 +208,8 @@ public final class RestartSupervisor implements Reconciler {
       return null;
     }
     if (Takeovers.isOneOfSeveral(tx, old)) {
-      // Creates no replacement, because the task's predecessor still runs in the slot. The attempt
-      // to replace that predecessor is retried later.
+      // Creates no replacement. The stopped task was meant to take over from an older task, which
+      // still runs in the slot. That takeover is retried later.
       return null;
     }
     Service service = ServiceWrites.forSuccessorOf(tx, present, old);

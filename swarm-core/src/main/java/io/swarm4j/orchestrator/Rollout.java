@@ -242,7 +242,9 @@ final class Rollout {
     }
     boolean proven = isProven(tx, present);
     if (!proven && tx.tasksOf(service).stream().noneMatch(Task::isDesiredAlive)) {
-      if (!settling) { // Give the restart policy time to create new tasks before failing.
+      // All new tasks have failed without running. Waits for the monitor period before failing the
+      // roll-out, because the restart policy may still create more tasks.
+      if (!settling) {
         settling = true;
         control.after(monitor(), this::giveUp);
       }

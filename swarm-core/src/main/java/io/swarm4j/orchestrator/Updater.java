@@ -110,7 +110,8 @@ public final class Updater implements Reconciler {
         if (rollout != null) {
           rollout.taskChanged(tx, task);
         }
-        // Skips the tasks of jobs, because they never replace a task of an earlier run.
+        // A new task that starts serving causes the outdated tasks in its slot to be stopped. Tasks
+        // of jobs are excluded, because they never replace a task of an earlier run.
         boolean ofJob = task.iteration() > 0;
         if (!ofJob && task.status().isServing() && !wasServing(change)) {
           retireOld(tx, task);
@@ -193,7 +194,10 @@ public final class Updater implements Reconciler {
     }
   }
 
-  /** Includes a task in its service's roll-out after the task's node is no longer paused. */
+  /**
+   * Makes the service's rolling update consider a task that it has skipped because the task's node
+   * was paused. Called when the node is no longer paused.
+   */
   private void takesPartAgain(Task task) {
     Rollout rollout = rollouts.get(task.serviceId());
     if (rollout == null) {
@@ -315,10 +319,11 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Returns the slots whose tasks must be replaced, in order.
+   * Returns the slots whose tasks must be replaced, in the order in which to update them.
    *
-   * <p>An earlier leader or spec may have left a roll-out unfinished. In that case, the slots whose
-   * new task is not running yet come first, so that they count against the update's parallelism.
+   * <p>An earlier roll-out may have been interrupted by a leader change or by a new spec. In that
+   * case, some slots may already have a new task that is not running yet. These slots come first,
+   * so that they count against the limit on parallel updates.
    */
   private static List<SlotKey> openSlots(Transaction tx, Service service, boolean unfinished) {
     List<SlotKey> begun = new ArrayList<>();

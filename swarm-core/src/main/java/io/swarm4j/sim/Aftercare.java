@@ -41,9 +41,9 @@ final class Aftercare {
   }
 
   /**
-   * Applies a change to a service's spec, and lets the change roll out even if the update policy
-   * makes it wait for jobs or approval. To that end, this method gives those jobs a working image
-   * and promotes the change.
+   * Applies a change to a service's spec, and makes sure that the change rolls out. The service's
+   * update policy may require jobs to succeed first, or may require approval. This method therefore
+   * gives those jobs a working image, and promotes the update if it is waiting.
    */
   private static Service release(Transaction tx, ServiceId id, UnaryOperator<ServiceSpec> change) {
     Service service = Objects.requireNonNull(tx.service(id));

@@ -47,7 +47,10 @@ final class ConvergenceInvariants {
   private final SimulatedCluster cluster;
   private final BiConsumer<String, String> breach;
 
-  /** For each service, the start time of the latest roll-out in which a task has started. */
+  /**
+   * Maps each service to its latest roll-out that has started at least one new task. A roll-out is
+   * identified by the time at which it began.
+   */
   private final Map<ServiceId, Instant> proven = new HashMap<>();
 
   /**

@@ -106,8 +106,8 @@ final class HistoryIsLimited implements Invariant {
   }
 
   /**
-   * Counts the tasks of a slot, or of one run of a job in the slot. Completed tasks of jobs are not
-   * counted.
+   * The task counts of one slot, which are compared with the task history limit. For a job, each
+   * run has its own counts, and completed tasks are left out.
    */
   private static final class Run {
     private int all;

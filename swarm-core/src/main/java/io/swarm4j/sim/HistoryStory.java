@@ -49,8 +49,9 @@ final class HistoryStory extends Story {
   }
 
   /**
-   * Returns the given scenario with an added final phase. After the swarm has settled, clients make
-   * a short series of calls whose recorded history must be linearizable.
+   * Returns the given scenario with an added linearizability check at its end. Once the swarm has
+   * settled, clients make a short series of calls. The recorded history of these calls must be
+   * linearizable.
    */
   static Scenario after(Scenario story) {
     return new Scenario(

@@ -44,9 +44,9 @@ final class ScalingDownSparesTheHealthy implements Invariant {
   }
 
   /**
-   * Returns whether the task's service had canary slots before the commit. Such a service is exempt
-   * from the check of which tasks a scale-down removes, because canaries come and go with their
-   * update and replace a limited number of tasks.
+   * Returns whether the task's service had slots for canary tasks before the commit. If so, the
+   * removal of the task is not checked as a scale-down. Canary tasks are added and removed as part
+   * of an update, and replace a limited number of tasks.
    */
   private static boolean isOfHeldRelease(Commit commit, Task task) {
     Service before = commit.before().service(task.serviceId());

@@ -128,8 +128,8 @@ final class SimulatedBalancers {
           if (inTouch && !balancer.inTouch) {
             balancer.expiry.cancel();
             balancer.expired = false;
-            // Resets the reconnected balancer's state, so that it serves again only after it has
-            // received the current state.
+            // Clears the load balancer's copy of the swarm's state, because it has just reconnected
+            // to the leader. It serves clients again only after it has received the current state.
             balancer.seen = View.EMPTY;
           } else if (!inTouch && balancer.inTouch) {
             balancer.expiry = loop.schedule(LEASE, () -> expire(balancer));

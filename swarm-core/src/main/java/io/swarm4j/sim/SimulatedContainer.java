@@ -211,8 +211,9 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
   }
 
   /**
-   * Runs {@code step} after the delay plus the runtime's extra delay, or immediately if both are
-   * zero. The result never completes if the machine loses power first.
+   * Runs {@code step} after a simulated delay. Any slowdown that is configured for the runtime is
+   * added to {@code delay}, and the step runs immediately if the sum is zero. The returned future
+   * never completes if the machine loses power first.
    */
   private <T> CompletableFuture<T> after(
       @Nullable Duration delay, Supplier<CompletableFuture<T>> step) {

@@ -108,8 +108,8 @@ final class Supervision {
       remembered[(int) (newest % REMEMBERED)] = commit;
       commit.changes().forEach(change -> cluster.note(line(commit, change)));
       if (enabled) {
-        // Invariants measure durations, so give them the true time instead of the leader's possibly
-        // skewed clock.
+        // Copies the commit with the simulation's true time as its timestamp. The invariant checks
+        // measure durations between commits, and the leader's clock may be skewed.
         Commit timed =
             new Commit(
                 commit.revision(),
@@ -213,9 +213,9 @@ final class Supervision {
   }
 
   /**
-   * Records the start of a task in the trace, and checks that the task has not started before. For
-   * a fenced service, whose tasks must never overlap, it also checks that no other task holds the
-   * lease of the same slot.
+   * Records the start of a task in the trace, and checks that the task has not started before. If
+   * the service is fenced, also checks that no other task holds the lease of the same slot. In a
+   * fenced service, two tasks of a slot must never run at the same time.
    */
   void starting(String machine, SimulatedContainer container) {
     TaskId task = container.task();

@@ -36,7 +36,10 @@ record Vacancies(State state, Service service) {
         && service.spec().task().placement().allows(node);
   }
 
-  /** Returns whether some node certainly has room for a pending task. */
+  /**
+   * Returns whether some node is certain to have room for a pending task. The check is
+   * conservative, so it may return false although the scheduler could place the task.
+   */
   boolean existFor(Task task) {
     NodeId bound = task.nodeId();
     // Ignores the assigned node of a task with local data, because the service's data policy

@@ -55,9 +55,10 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
   }
 
   /**
-   * Checks that a task may receive a secret or config. The check uses the task's spec in the
-   * committed state instead of trusting the spec in the message. An older version is acceptable,
-   * because the message may have been delayed.
+   * Checks that a task is entitled to a secret or config that the leader has sent to its node. The
+   * check looks up the task's spec in the committed state, instead of trusting the spec that was
+   * sent along. An older version of the secret or config is acceptable, because the delivery may
+   * have been delayed.
    */
   private void mustBeWanted(
       State whole, SimulatedMachine machine, Assignment assignment, TaskFile file) {

@@ -350,8 +350,9 @@ public final class ChangeFeed implements AutoCloseable {
       try {
         action.run();
       } catch (AssertionError failedTest) {
-        // Rethrows the assertion error, so that it fails a test that runs on virtual time. The
-        // watch is rescheduled first, so that it continues.
+        // Rethrows the listener's assertion error instead of logging it, so that it fails a test
+        // that runs on virtual time. The delivery of further commits is scheduled first, so that
+        // the watch continues.
         synchronized (lock) {
           scheduled = false;
         }

@@ -211,7 +211,10 @@ public final class Confinement {
     return isTenant() ? outline(cluster) : cluster;
   }
 
-  /** Returns the given objects as this scope sees them, omitting the hidden objects. */
+  /**
+   * Returns the objects that the scope of this confinement may see, each in the form that is
+   * visible to that scope.
+   */
   <T extends StoreObject> List<T> own(List<T> objects) {
     if (scope == null) {
       return objects;

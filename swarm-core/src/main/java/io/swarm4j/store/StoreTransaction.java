@@ -166,8 +166,9 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   /**
-   * Returns the number of bytes that a change adds to the log entry. The entry contains each object
-   * only once, so the size of an earlier write in this transaction is subtracted.
+   * Returns the number of bytes that a change adds to this transaction's log entry. If the
+   * transaction has already written the same object, the new version replaces the earlier one, so
+   * only the difference in size counts.
    */
   private long growth(Change change) {
     StoreObject before = change.before();

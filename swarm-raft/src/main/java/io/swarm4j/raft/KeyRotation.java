@@ -76,8 +76,9 @@ final class KeyRotation {
   }
 
   /**
-   * Records that a snapshot up to {@code index} was loaded. Entries up to that index are assumed to
-   * need old keys, because their keys are unknown.
+   * Records that a snapshot of the log up to {@code index} was loaded. It is unknown which keys
+   * encrypted the log entries up to that index, so the old encryption keys are kept until those
+   * entries have been removed.
    */
   void restored(long index) {
     lastOld = index;

@@ -33,8 +33,9 @@ import java.util.UUID;
  * create a new Raft group from one surviving manager, and write and restore backups. A manager must
  * be stopped while its directory is recovered.
  *
- * <p>A recovered or restored state skips to a revision that is higher than all lost revisions. The
- * methods are static, and block on the calling thread.
+ * <p>A recovery or restore can lose the newest commits. The swarm therefore continues with a
+ * revision number that is higher than those of all lost commits. The methods are static, and block
+ * on the calling thread.
  */
 public final class RaftRecovery {
 

@@ -200,8 +200,8 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Queues the unschedulable tasks again whose affinity or topology rules are affected by recent
-   * changes of tasks or nodes. Returns whether any task was queued.
+   * Requeues unschedulable tasks that may now satisfy their affinity or topology rules, because
+   * other tasks or nodes have changed. Returns whether any task was requeued.
    */
   boolean recheckByRules() {
     moved.forEach(service -> model().rules.forEachConcerned(service, this::rulesChanged));

@@ -139,8 +139,9 @@ public final class BalancingMoves {
   }
 
   /**
-   * Checks whether a task is the only active task of its slot. The result is false while the task
-   * is being replaced, or while it substitutes for a task on an unreachable node.
+   * Checks whether a task is the only task of its slot that should be running. A slot has a second
+   * such task while a replacement is in progress, or while one task substitutes for another on an
+   * unreachable node.
    */
   private boolean isAloneInItsSlot(Task task) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()

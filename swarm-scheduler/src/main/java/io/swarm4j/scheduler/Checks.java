@@ -192,8 +192,11 @@ final class Checks {
   }
 
   /**
-   * Runs the custom filters and scorers on a node. For each filter that rejects the node, and each
-   * filter or scorer that fails, it passes the identifying number to {@code refusal}.
+   * Runs the custom placement filters and scorers on a node.
+   *
+   * @param refusal receives the check number of each filter that rejects the node, and of each
+   *     filter or scorer that fails. {@link #name} converts a check number to the name of the
+   *     filter or scorer
    */
   void askExtensions(TaskGroup group, int slot, Node node, IntConsumer refusal) {
     for (int number : group.filters.numbers()) {
@@ -271,8 +274,9 @@ final class Checks {
   }
 
   /**
-   * Returns the verdict for a node that passes all filters, with the values by which the node is
-   * ranked.
+   * Creates the result that reports a node as suitable for a task. The node must have passed all
+   * placement filters. The result contains the node's recent failures, score and task counts, by
+   * which the scheduler ranks it.
    */
   Verdict.Suits suits(TaskGroup group, int slot, Node node) {
     return new Verdict.Suits(

@@ -264,8 +264,8 @@ final class Findings {
   }
 
   /**
-   * Adds the reasons why a node cannot take the task that concern host ports in use, the limit of
-   * replicas per node, and cluster volumes.
+   * Records why a node cannot take the task, for three possible causes: a host port is in use, the
+   * limit of replicas per node is reached, or a cluster volume cannot be mounted.
    */
   private void room(int slot) {
     if (checks.portTaken(group, slot)) {

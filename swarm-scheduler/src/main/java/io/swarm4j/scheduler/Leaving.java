@@ -26,8 +26,8 @@ final class Leaving {
   private Leaving() {}
 
   /**
-   * Returns the nodes, as {@link NodeTable} indexes, of the running tasks that the waiting tasks
-   * will replace. Returns an empty array if the service limits its replicas per node.
+   * Finds the running tasks that the waiting tasks will replace, and returns the {@link NodeTable}
+   * indexes of their nodes. Returns an empty array if the service limits its replicas per node.
    */
   static int[] nodes(WaitingTasks waiting, State state, ClusterModel model) {
     if (waiting.group.mostPerNode > 0 || !takesOver(waiting, state)) {

@@ -21,8 +21,10 @@ final class NodeHeap {
   }
 
   /**
-   * Appends a node that {@link NodeOrder#weigh} has ranked. Call {@link #order} after the last
-   * node.
+   * Appends a node without restoring the heap order. Call {@link #order} after the last node.
+   *
+   * @param slot the {@link NodeTable} index of a node that {@link NodeOrder#weigh} has already
+   *     ranked
    */
   void add(int slot) {
     if (size == slots.length) {

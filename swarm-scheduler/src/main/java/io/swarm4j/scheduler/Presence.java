@@ -69,8 +69,10 @@ final class Presence {
   }
 
   /**
-   * Returns the number of the service's tasks on all nodes that have the same attribute value, such
-   * as the same zone, as the node in the given {@link NodeTable} slot.
+   * Returns the number of the service's tasks in a node's topology domain. The domain consists of
+   * all nodes with the same attribute value, such as the same zone.
+   *
+   * @param slot the node's index in the {@link NodeTable}
    */
   int around(int slot) {
     return counts[values[slot]];

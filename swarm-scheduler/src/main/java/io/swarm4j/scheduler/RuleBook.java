@@ -127,8 +127,8 @@ final class RuleBook {
   }
 
   /**
-   * Passes each group whose rules may depend on the location of a service's tasks to {@code
-   * receiver}. A group may be passed more than once.
+   * Finds the task groups whose placement rules may depend on where the tasks of {@code service}
+   * run, and passes each group to {@code receiver}. A group may be passed more than once.
    */
   void forEachConcerned(ServiceUsage service, Consumer<TaskGroup> receiver) {
     for (TaskGroup group : service.groups) {

@@ -63,8 +63,8 @@ final class Rules {
   }
 
   /**
-   * Returns a counter that changes whenever a task is placed or ordered to stop in any service on
-   * which these placement rules depend.
+   * Returns a counter for detecting that these placement rules must be evaluated again. It changes
+   * whenever a service that the rules depend on has a task placed or ordered to stop.
    */
   long moves() {
     long moves = 0;
@@ -87,8 +87,10 @@ final class Rules {
   }
 
   /**
-   * Checks whether a node satisfies all required placement rules that concern only that node.
-   * Placing a task on another node cannot change the result of these rules.
+   * Checks whether a node satisfies all required node-local placement rules. A rule is node-local
+   * if placing a task on another node cannot change its result for this node.
+   *
+   * @param slot the node's index in the {@link NodeTable}
    */
   boolean allowNode(int slot) {
     return allow(musts, slot);

@@ -192,9 +192,9 @@ final class SchedulingTurns {
   }
 
   /**
-   * Assigns a task to the node that has its volume data, if the task may run only there, and
-   * returns whether it did so. The task may not have a node yet because its volume got a node only
-   * earlier in the same transaction.
+   * Assigns a task to the node that has its volume data, if the task may run only there. Returns
+   * whether the task was assigned. Such a task can still be unassigned at this point if the node of
+   * its volume was chosen only earlier in the same transaction.
    */
   private static boolean bindsToHome(Task task, Transaction tx) {
     NodeId home = VolumeHomes.onlyHome(tx, task);

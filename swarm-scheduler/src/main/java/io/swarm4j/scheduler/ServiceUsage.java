@@ -30,7 +30,10 @@ final class ServiceUsage {
   /** The task groups of the service, one for each spec version that is in use. */
   final List<TaskGroup> groups = new ArrayList<>(1);
 
-  /** A counter that increases whenever a task of the service is placed or ordered to stop. */
+  /**
+   * Increases whenever a task of the service is placed or ordered to stop. The scheduler uses this
+   * counter to detect that placement rules involving the service must be evaluated again.
+   */
   long moves;
 
   private final NodeTable table;

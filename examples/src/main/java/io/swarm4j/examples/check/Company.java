@@ -63,7 +63,10 @@ final class Company {
     return swarm.services().get(balance()).endpoint().ports().get(0).published();
   }
 
-  /** Returns the socket address of the balance service's published port on every running node. */
+  /**
+   * Returns the socket addresses at which the example service "balance" is published, one for each
+   * running node.
+   */
   List<InetSocketAddress> everywhere() {
     return swarm.nodeAddresses().values().stream().map(this::at).toList();
   }
@@ -95,7 +98,8 @@ final class Company {
   }
 
   /**
-   * Sends ten requests per expected task, and returns the names of the tier's tasks that responded.
+   * Finds out which tasks of a service handle requests. Sends ten requests per expected task, and
+   * returns the names of the tasks of the service {@code tier} that appear in the responses.
    */
   private Set<String> answering(String path, int expected, String tier) throws IOException {
     Set<String> seen = new TreeSet<>();

@@ -92,7 +92,10 @@ final class BackoffRetryQueue {
     return call.answer;
   }
 
-  /** Resumes the calls that were held back while the engine was unreachable. */
+  /**
+   * Starts the queued calls to the container engine that were postponed because the engine was
+   * unreachable.
+   */
   void tryNow() {
     loop.execute(this::pump);
   }

@@ -45,8 +45,9 @@ final class DataPathProbes {
   static final Duration CHECK_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * How long the node waits for a packet at an advertised address that its host does not have.
-   * After that time, it reports that no NAT forwards the address.
+   * How long the node waits for proof that NAT forwards its advertised address. This applies only
+   * if that address is not one of the host's own. If no packet for the address arrives in this
+   * time, the node reports that it is not forwarded.
    */
   static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
 
@@ -62,7 +63,10 @@ final class DataPathProbes {
   private static final byte REQUEST = 1;
   private static final byte ANSWER = 2;
 
-  /** The local socket and addresses through which this node sends probes. */
+  /**
+   * This node's endpoint for the UDP probes that test connectivity to other nodes. It provides the
+   * node's addresses and sends the datagrams.
+   */
   interface End {
     /** Returns the address to which other nodes send overlay traffic for this node. */
     Ip advertised();
@@ -231,7 +235,8 @@ final class DataPathProbes {
     } else if (isInDoubt()) {
       found.complete(List.of(untranslated()));
     } else {
-      // Ignore packets that were already in flight when the check began.
+      // When deciding whether a peer's packets reach this node, ignores those received at the very
+      // start of the check. They may have been sent before the check began.
       Instant settled = began.plus(REPEAT);
       found.complete(
           silent.stream().map(peer -> blocked(peer, since(heard, peer, settled))).toList());

@@ -268,7 +268,7 @@ final class DockerContainer extends SteppedContainer {
         EngineFailures.text(refusal));
     runtime.forget(knownId());
     startTried = false;
-    prepareNow(fresh()); // This also removes any leftover container that has the same name.
+    prepareNow(fresh()); // Also removes any leftover container of that name.
   }
 
   /**

@@ -231,11 +231,11 @@ public final class DockerRuntime implements Runtime {
   }
 
   /**
-   * Returns the object that represents a standalone container that was found on the engine, and
-   * creates the object if necessary.
+   * Returns the {@link GuestContainer} of a task, and creates it if necessary. Such a task
+   * represents a standalone container that was found on the container engine.
    *
-   * @param addedTo the container's id if it was connected to the task's network after its creation,
-   *     and null otherwise
+   * @param addedTo the container's id if the container was connected to the task's network only
+   *     after it had been created, and null otherwise
    */
   GuestContainer guest(TaskId task, @Nullable String addedTo) {
     return guests.computeIfAbsent(task, first -> new GuestContainer(task, addedTo, this));

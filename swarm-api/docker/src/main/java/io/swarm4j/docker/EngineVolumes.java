@@ -12,8 +12,8 @@ final class EngineVolumes {
   private EngineVolumes() {}
 
   /**
-   * Deletes a volume. If {@code name} is empty, deletes all volumes of the named scope. The call
-   * fails if a running container uses one of the volumes.
+   * Deletes a volume. If {@code scope} is not null and {@code name} is empty, deletes all volumes
+   * of that scope. The call fails if a running container uses one of the volumes.
    */
   static void delete(EngineConnection engine, String owner, @Nullable ScopeId scope, String name) {
     if (scope == null) {

@@ -86,8 +86,9 @@ final class ExistingVolumes {
     if (!wantedDriver.equals(driver) && (complete || !wantedDriver.equals("local"))) {
       return "the driver " + driver + " instead of " + wantedDriver;
     }
-    // Skips the comparison if the options need not match or are unknown. For a plugin's volume,
-    // only the container engine that created the volume knows the options.
+    // Reports no difference if the mount accepts any options, or if the volume's options are
+    // unknown. They can be unknown for a volume of a plugin, because only the container engine that
+    // created such a volume reports its options.
     if (!complete || (has.isEmpty() && !driver.equals("local"))) {
       return "";
     }

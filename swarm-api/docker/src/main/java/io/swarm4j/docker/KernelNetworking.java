@@ -221,8 +221,9 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   /**
-   * Prepares a starting standalone container so that its first DNS queries reach the node, and
-   * returns whether that succeeded. This method blocks. See {@link KernelNode#starting}.
+   * Prepares the network namespace of a standalone container that is starting, so that even its
+   * first DNS queries reach this node's DNS server. Returns whether that succeeded. This method
+   * blocks. See {@link KernelNode#starting}.
    */
   boolean starting(TaskId task, long pid, boolean asksEngine) {
     return node.isDone() && node.join().starting(task, NetworkNamespace.ofProcess(pid), asksEngine);

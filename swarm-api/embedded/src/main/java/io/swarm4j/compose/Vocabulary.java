@@ -52,8 +52,9 @@ final class Vocabulary {
   }
 
   /**
-   * Declares a key that the reader converts to its swarm equivalent. In strict mode, the key is an
-   * error with the given advice instead.
+   * Declares a Compose key that a swarm does not support directly, but that is converted to an
+   * equivalent swarm setting. In strict mode, using the key is an error instead, and the message
+   * shows {@code remedy} as advice.
    */
   Vocabulary translate(String key, String remedy) {
     translated.add(key);

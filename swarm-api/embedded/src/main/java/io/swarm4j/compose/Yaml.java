@@ -77,10 +77,11 @@ sealed interface Yaml {
   }
 
   /**
-   * An entry of a mapping.
+   * An entry of a YAML mapping.
    *
-   * @param mark the position of the key
-   * @param below how this entry affects the entry with the same key in earlier compose files
+   * @param mark the position of the key in the file
+   * @param below whether this entry merges with, replaces or removes the entry with the same key in
+   *     earlier compose files
    * @param anchored whether the value has a YAML anchor, which indicates a template for use
    *     elsewhere in the file
    */

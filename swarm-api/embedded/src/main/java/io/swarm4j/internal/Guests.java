@@ -249,8 +249,9 @@ public final class Guests {
   }
 
   /**
-   * Describes a service that uses a network, for error messages. A placeholder service is described
-   * as the standalone container that it represents.
+   * Returns how an error message should name a service that uses a network. A standalone container
+   * on a swarm network is stored as a placeholder service. For such a service, the text names the
+   * container instead.
    */
   public static String userOfNetwork(Service service) {
     String container = service.spec().labels().get(GuestServices.LABEL);

@@ -132,9 +132,9 @@ public final class SimulatedEngine
   }
 
   /**
-   * Adds to a node's description the singletons, shards and scheduled job that the given version of
-   * the simulated application declares. Version 2 adds a second singleton, and version 3 adds a
-   * shard.
+   * Adds the workloads that the simulated application declares to a node's description. Version 1
+   * of the application has a singleton, a sharded worker and a scheduled job. Version 2 adds a
+   * second singleton, and version 3 adds a shard.
    */
   @Override
   public NodeDescription describe(NodeDescription member, int release) {

@@ -31,8 +31,8 @@ final class HistoryReader implements AutoCloseable {
   private static final int MAX_OF_ONE = 500;
 
   /**
-   * The period that is searched first for events. It is a small part of the history, but nearly
-   * always has enough events to fill the list.
+   * How far back the dashboard searches first for the newest events. The whole history is searched
+   * only if this period has too few events to fill the event list, which is rare.
    */
   private static final Duration RECENT = Duration.ofMinutes(10);
 

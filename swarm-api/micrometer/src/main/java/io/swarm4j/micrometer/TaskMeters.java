@@ -74,8 +74,8 @@ final class TaskMeters {
   }
 
   /**
-   * Records the start time or the end reason of a task that has just started running or has just
-   * ended.
+   * Updates the metrics after a task has changed. If the task has started running, records how long
+   * the start took. If the task has ended, counts the reason why it ended.
    */
   void changed(Task before, Task after, View view) {
     if (before.state() == after.state()) {

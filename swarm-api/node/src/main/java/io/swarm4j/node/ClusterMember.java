@@ -395,8 +395,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   /**
-   * Runs the step that creates or joins the swarm. The phase is first saved as {@code ENTERING}, so
-   * that a restart before the step has succeeded begins with an empty data directory.
+   * Runs {@code entry}, which creates or joins the swarm. Beforehand, this method saves the phase
+   * {@code ENTERING} to disk. If the process restarts before {@code entry} has succeeded, that
+   * marker makes it start over with an empty data directory.
    */
   private void enter(Runnable entry) {
     file.save(Phase.ENTERING, members);

@@ -463,8 +463,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Registers the remote calls that a thread is about to wait for while it holds this node's lock,
-   * so that {@link #close()} can cancel them.
+   * Registers remote calls so that {@link #close()} can cancel them. Call this method before
+   * waiting for the calls while holding this node's lock.
    */
   private void waitFor(LeaderCalls calls) {
     awaited = calls;
@@ -502,8 +502,8 @@ public final class SwarmNode implements AutoCloseable {
   public synchronized void leave(boolean force) {
     requireUnconfigured();
     if (force && member == null && (isLocked() || directory.memory() != null)) {
-      // Only deletes the stored membership, because the node is not running as a member and so
-      // cannot notify a manager.
+      // Deletes the membership data on disk without notifying a manager. The node cannot notify
+      // one, because it is locked or could not rejoin its swarm.
       directory.clear();
       return;
     }

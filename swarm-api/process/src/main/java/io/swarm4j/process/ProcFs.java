@@ -39,8 +39,9 @@ final class ProcFs {
   private static final int START_TICKS = 19;
 
   /**
-   * The mask of signals 32 and 33. The C library reserves them and makes the processes that it
-   * spawns ignore them, so they do not count as ignored signals.
+   * The bit mask of signals 32 and 33, which are left out when checking which signals a process
+   * ignores. The C library reserves these two signals, and sets them to ignored in the processes
+   * that it spawns.
    */
   private static final long OF_LIBC = 0x1_8000_0000L;
 

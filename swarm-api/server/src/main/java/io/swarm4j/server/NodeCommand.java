@@ -295,8 +295,8 @@ public class NodeCommand implements Callable<Integer> {
         SwarmNode node = started) {
       signal.interruptBy(node::close);
       enter(node);
-      // Removes the action that aborts the start, so that from now on a signal lets the node shut
-      // down gracefully.
+      // Until here, a signal closed the node immediately to abort its start. Replaces that action
+      // with a no-op, so that a signal now leads to a graceful shutdown.
       signal.interruptBy(() -> {});
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);

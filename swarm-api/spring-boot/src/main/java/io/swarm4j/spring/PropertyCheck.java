@@ -116,8 +116,9 @@ final class PropertyCheck {
   }
 
   /**
-   * Detects a cluster property that is nested under another key, as wrong YAML indentation causes,
-   * or whose root is misspelt. Such a property could also belong to the application. Returns null
+   * Detects a cluster property whose name has the wrong prefix. Either the prefix {@code swarm4j}
+   * is misspelt, or it is nested under another key, for example because of wrong YAML indentation.
+   * A match is not certain, because the property could also belong to the application. Returns null
    * if the name matches no cluster property.
    */
   private static @Nullable Unread outsideOfRoot(List<String> words, boolean fromSystem) {

@@ -55,8 +55,8 @@ public final class ListeningSockets {
 
   private static Optional<Boolean> include(
       InetSocketAddress address, List<Path> tables, boolean wildcards) {
-    // Tracks whether any table has a row, because some Linux emulations have socket tables that are
-    // always empty.
+    // Tracks whether any of the kernel's socket tables has a row. If none has, the result is
+    // unknown instead of false, because some Linux emulations always show empty tables.
     boolean filled = false;
     for (Path table : tables) {
       try (BufferedReader rows = Files.newBufferedReader(table, StandardCharsets.US_ASCII)) {

@@ -34,8 +34,8 @@ public sealed interface UsageRequest {
   record Measure(List<TaskId> tasks) implements UsageRequest {}
 
   /**
-   * The leader's request that a manager's node keep usage totals that are not stored yet, so that
-   * the next leader can recover them.
+   * Asks the node of a manager to keep a copy of the resource usage totals that the leader has not
+   * stored yet. After a leader change, the next leader can recover the totals from that copy.
    */
   record Remember(List<Sample> totals) implements UsageRequest {}
 }

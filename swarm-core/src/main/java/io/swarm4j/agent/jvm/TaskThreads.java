@@ -52,8 +52,8 @@ final class TaskThreads {
    *
    * @param working the threads that do or will do the task's work, and therefore keep the task from
    *     ending
-   * @param idle the threads that neither work for the task nor are shared by the whole JVM
-   * @param claimed the threads in {@code working} that were not started through {@link #spawn}
+   * @param idle the remaining threads, apart from those that the whole JVM shares
+   * @param claimed the subset of {@code working} that was not started through {@link #spawn}
    */
   record Census(List<Thread> working, List<Thread> idle, List<Thread> claimed) {}
 
@@ -137,9 +137,10 @@ final class TaskThreads {
   }
 
   /**
-   * Finds an earlier task of the same slot whose threads are still working in this JVM, although
-   * its node was halted or closed. The managers cannot know about such a task, so a task that must
-   * not overlap with its predecessor has to check for it locally.
+   * Finds an earlier task of the same slot whose threads are still working in this JVM. Such
+   * threads can remain after the earlier task's node was halted or closed, and the managers cannot
+   * know about them. A task that must not overlap with its predecessor therefore has to check
+   * locally.
    */
   static Optional<TaskId> predecessorOf(Task task) {
     ThreadGroup root = Thread.currentThread().getThreadGroup();

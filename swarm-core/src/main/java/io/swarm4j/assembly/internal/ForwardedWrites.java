@@ -55,7 +55,10 @@ import org.jspecify.annotations.Nullable;
  * This class is confined to the leader's loop.
  */
 final class ForwardedWrites implements Reconciler {
-  /** Tracks changes of user-specified data, such as the spec of a service or node. */
+  /**
+   * Tracks recent changes to data that users set, such as the spec of a service or node. A write
+   * that a follower has forwarded is checked for conflicts with these changes.
+   */
   private final ConflictTracker specified = new ConflictTracker(ForwardedWrites::isSpecified);
 
   /** Tracks deletions of objects other than tasks. */
@@ -117,15 +120,17 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Returns the revision at which an earlier copy of a resent write was committed, or null if none
-   * is known.
+   * Detects a write that a follower has sent again although it was already committed. Returns the
+   * revision of that commit, or null if none is known.
    *
-   * <p>The method first looks for the write's receipt, the stored record that it was applied, and
-   * then among the ids of recently applied requests. A swarm without receipts has only those ids.
+   * <p>The method first looks for the write's receipt, which is the stored record that the write
+   * was applied. It then searches the ids of recently applied requests. A swarm that stores no
+   * receipts has only those ids.
    *
-   * <p>A write that contains its own receipt needs no result here. The stored receipt makes the
-   * copy stale, and the sender finds the receipt when it runs the request again. The recent ids
-   * save the sender that detour.
+   * <p>Some writes contain their own receipt, and are safe even if this method returns null. The
+   * receipt that is already stored makes the leader reject the duplicate as a conflict. The
+   * follower then runs the request again and finds the receipt. For such writes, the recent ids
+   * only save that extra round trip.
    */
   private @Nullable Long committedRevision(
       Transaction tx, Write request, @Nullable StoredRecord receipt) {

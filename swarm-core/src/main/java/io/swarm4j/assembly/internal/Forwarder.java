@@ -261,13 +261,18 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
-    /** Runs the request, unless an earlier attempt of it has committed or may have committed. */
+    /**
+     * Runs the request at most once, although earlier attempts may already have been sent to a
+     * leader. If an earlier attempt was committed, returns its result. If the outcome of an earlier
+     * attempt cannot be determined, throws an exception.
+     */
     private T runOnce(Transaction tx) {
       for (Sent<T> earlier : sent) {
         Write write = earlier.write();
         if (write.hasReceipt()) {
-          // Skips this write, because the request itself checks the stored record (receipt) of
-          // whether it was applied.
+          // Skips an earlier attempt that wrote its own receipt, because the request looks for that
+          // receipt itself when it runs again. A receipt is the stored record that a request was
+          // applied.
           continue;
         }
         StoredRecord receipt = tx.record(RequestReceipts.of(Scope.DEFAULT, write.number()).id());
@@ -468,8 +473,9 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Checks whether the request ended with its own result or its own exception, as opposed to
-     * failing because this manager lost leadership.
+     * Checks whether the request's outcome came from the request function itself. This is the case
+     * if {@code failure} is null or is the exception that the function threw. Any other failure
+     * means that this manager lost leadership.
      */
     @SuppressWarnings("ReferenceEquality") // The same exception instance is required.
     boolean isAnswer(@Nullable Throwable failure) {

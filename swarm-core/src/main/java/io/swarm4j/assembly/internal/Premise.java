@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record Premise(Key key, long version) {
 
   /**
-   * The result of a request that declares what it has read, so that the leader can check exactly
-   * those reads for conflicts.
+   * A request's result that also lists the objects that the request has read. The leader checks
+   * exactly those reads for conflicts before it commits the request.
    */
   public interface Stated {
     List<Premise> premises();

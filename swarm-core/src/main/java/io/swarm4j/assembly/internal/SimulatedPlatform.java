@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A simulated platform application that uses records, transactions and a controller, and runs on
- * one simulated manager. Each operation is a transaction with a request id.
+ * A sample application with which the simulator tests stored records, transactions and a
+ * controller. An instance runs on one simulated manager. Each operation is a transaction that is
+ * identified by a request id.
  */
 public interface SimulatedPlatform extends AutoCloseable {
 
@@ -22,10 +23,11 @@ public interface SimulatedPlatform extends AutoCloseable {
     SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder, ReadBarrier reads);
 
     /**
-     * Returns a description of each invariant of the simulated application that a committed state
-     * violates.
+     * Checks the simulated application's invariants in a committed state, and returns a description
+     * of each violation.
      *
-     * @param confirmed the ids of the requests that were confirmed before {@code view} was taken
+     * @param confirmed the ids of the requests that had been reported as successful before {@code
+     *     view} was taken
      * @param atRest whether the application's controller has had time to finish all its work
      */
     List<String> problems(View view, Set<String> confirmed, boolean atRest);

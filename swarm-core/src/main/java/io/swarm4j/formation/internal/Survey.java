@@ -240,8 +240,8 @@ record Survey(
   }
 
   /**
-   * Returns the number of members whose disk holds the state of the same swarm as the local
-   * member's.
+   * Counts the responding cluster members that have stored state for the same swarm as the local
+   * member.
    */
   private long holders() {
     return answers.values().stream()

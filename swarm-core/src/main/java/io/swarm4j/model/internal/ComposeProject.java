@@ -25,8 +25,8 @@ public final class ComposeProject {
   public static final String RESTART_GIVEN = "restart-given";
 
   /**
-   * The label value for a service whose compose file specifies no restart policy, so that its tasks
-   * are not restarted.
+   * The value of the label {@value #LABEL} for a service whose compose file specifies no restart
+   * policy. The tasks of such a service are not restarted.
    */
   public static final String RESTART_UNSET = "restart-unset";
 

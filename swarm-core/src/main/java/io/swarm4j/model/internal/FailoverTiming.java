@@ -41,9 +41,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m)");
 
   /**
-   * Returns the timeouts that are derived from the swarm's failover time, the configured time
-   * within which work moves off a lost node. Returns null if the swarm has none and uses Docker's
-   * timing.
+   * Returns the timeouts that are derived from the swarm's failover time. The failover time is the
+   * configured time within which work moves off a lost node. Returns null if no failover time is
+   * set, in which case the swarm uses Docker's timing.
    */
   public static @Nullable FailoverTiming of(ClusterSpec spec) {
     return ofNullable(spec.failover());

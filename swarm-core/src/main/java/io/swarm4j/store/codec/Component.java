@@ -38,8 +38,8 @@ abstract class Component {
   abstract @Nullable Object read(Input in);
 
   /**
-   * Returns the default value, which is used if the writer omitted the component or did not have
-   * it.
+   * Returns the default value of this record component. Decoding uses this value if the encoded
+   * data lacks the component, because the encoder omitted it or did not know it.
    */
   abstract @Nullable Object absent();
 

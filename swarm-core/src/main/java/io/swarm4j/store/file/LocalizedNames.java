@@ -16,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates log files that versions up to 0.2.0 named with the digits of the default locale, such as
- * those of {@code ar-EG}.
+ * Renames log files whose names contain non-ASCII digits. Versions up to 0.2.0 formatted the
+ * numbers in file names with the default locale, and locales such as {@code ar-EG} have their own
+ * digits.
  *
- * <p>Those versions could not find such files again. They started a new log at each start, whose
- * first segment overwrote the previous first segment. A directory can therefore contain one log for
- * each digit system, and the remains of earlier logs. The files are renamed only if they certainly
- * belong to a single log. Otherwise the directory is rejected.
+ * <p>Those versions could not find such files again after a restart. They therefore began a new log
+ * at each start, and its first segment overwrote the previous log's first segment. As a result, a
+ * directory can contain one log for each set of digits, and the remains of earlier logs. The files
+ * are renamed only if they certainly belong to a single log. Otherwise the directory is rejected.
  */
 final class LocalizedNames {
   private static final Logger LOG = LoggerFactory.getLogger(LocalizedNames.class);

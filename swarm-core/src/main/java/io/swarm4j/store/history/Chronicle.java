@@ -201,8 +201,9 @@ public final class Chronicle {
   }
 
   /**
-   * Returns a job that packs (encodes compactly) the batches of commits that are due soon, so that
-   * the next few commits do not have to. Returns null if there are no such batches.
+   * Returns a job that compactly encodes the oldest unencoded batches of commits ahead of time.
+   * Otherwise, the next few commits would have to encode them to keep the history within its size
+   * limit. Returns null if no batch is that urgent.
    *
    * @param size the maximum size of the history, in bytes
    */

@@ -27,8 +27,9 @@ public final class EntrySize {
   public static final int MAX_BYTES = (8 << 20) - (256 << 10);
 
   /**
-   * The number of bytes by which small changes may exceed the size limit of a log entry, so that an
-   * object that is already stored can still be stopped or removed.
+   * The number of bytes by which a log entry may exceed its size limit if the last change is small.
+   * This allowance ensures that a very large object that is already stored can still be stopped or
+   * removed.
    */
   private static final int GRACE = 128 << 10;
 

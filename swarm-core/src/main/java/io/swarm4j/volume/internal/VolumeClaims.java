@@ -29,9 +29,9 @@ public final class VolumeClaims {
   private static final SlotKey FIRST_OF_JOB = new SlotKey.Numbered(0);
 
   /**
-   * The limit on the slots of a job that are recorded as users of an existing volume. Slots from
-   * this number on are not recorded, because a job can have any number of slots and the list must
-   * stay bounded.
+   * Limits how many slots of a job are listed in a volume's record of its users. A slot with this
+   * number or higher is not added to an existing volume. A job can have any number of slots, so the
+   * list would otherwise grow without bound.
    */
   private static final int MAX_OF_JOB = 1_000;
 

@@ -163,9 +163,10 @@ public final class AllocationCheck {
   }
 
   /**
-   * Returns whether the entry is a fixed address that a service has reserved and that none of its
-   * tasks currently uses. Earlier specs count too, because a service keeps its old reservations
-   * while its new spec waits for a resource.
+   * Returns whether {@code held} is a fixed IP address that a service has reserved but that none of
+   * its tasks currently uses. Addresses from the service's earlier specs count too. The service
+   * keeps these addresses for as long as the allocation for its new spec is blocked by a missing
+   * resource.
    */
   private static boolean isReservation(
       State state, Network network, Map.Entry<Ip, Id> held, SortedMap<Ip, Id> stored) {

@@ -43,8 +43,8 @@ final class NetworkBook {
   private @Nullable NetworkId ingress;
 
   /**
-   * The networks for which a retry is scheduled at the time when a released address finishes its
-   * cool-down.
+   * The networks that already have an allocation retry scheduled. A released IP address cannot be
+   * reused until a cool-down period has passed, and the retry runs at the end of that period.
    */
   private final Set<NetworkId> cooling = new HashSet<>();
 

@@ -55,8 +55,8 @@ final class ServiceBook {
   }
 
   /**
-   * Returns the missing resource that blocks the allocation of the service's current spec, or null
-   * if there is none.
+   * Returns the missing resource that prevents the allocation of addresses or ports for the
+   * service's current spec. Returns null if the allocation is not blocked.
    */
   @Nullable Shortage shortage(ServiceId id) {
     return shortages.isEmpty() ? null : shortages.get(id);

@@ -53,9 +53,10 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /**
-   * Returns whether the tasks of a service in a named scope (tenant) must join the scope's default
-   * network to get outbound connectivity. Such tasks cannot share the Docker Engine's bridge with
-   * other scopes, and cannot send through the ingress network.
+   * Returns whether the tasks of a tenant's service must join the default network of the tenant's
+   * scope to get outbound connectivity. The usual routes are closed to them. They must not share
+   * the Docker Engine's bridge with other scopes, and they cannot send outbound traffic through the
+   * ingress network.
    */
   static boolean lacksWayOut(State scope, ServiceSpec spec) {
     if (scope.confinedTo().isEmpty() || isOnNode(scope, spec) || hasWayOut(scope, spec)) {

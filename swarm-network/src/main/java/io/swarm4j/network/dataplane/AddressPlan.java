@@ -266,8 +266,9 @@ public final class AddressPlan implements AutoCloseable {
       }
     }
     int most = (LAST_OCTET - FIRST_NODE_OCTET + 1) * NODES_PER_OCTET;
-    // One of the first taken.size() + 1 addresses must be free. The search starts at the highest,
-    // which is free unless nodes were removed.
+    // Searches downwards for a free node address. Only taken.size() addresses are in use, so one of
+    // the first taken.size() + 1 must be free. The highest of these is free unless nodes were
+    // removed.
     for (int number = Math.min(most, taken.size() + 1); number >= 1; number--) {
       String address = nodeAddress(block, number).toString();
       if (!taken.contains(address)) {

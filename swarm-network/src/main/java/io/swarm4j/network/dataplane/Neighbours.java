@@ -9,9 +9,9 @@ import java.util.function.Predicate;
  * Describes how this machine relates to the other machines of a swarm that uses the user-space data
  * plane.
  *
- * @param outside the addresses of this machine at which other machines reach its published ports
- * @param elsewhere tests whether a node runs on another machine. The tasks of such a node are still
- *     reachable from here at their own addresses, but only over TCP
+ * @param outside the addresses of this machine that other machines use to reach its published ports
+ * @param elsewhere tests whether a node runs on another machine. This machine can still connect to
+ *     the IP addresses of such a node's tasks, but only over TCP
  */
 public record Neighbours(List<Ip> outside, Predicate<Node> elsewhere) {
 

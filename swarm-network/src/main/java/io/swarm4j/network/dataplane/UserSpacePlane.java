@@ -140,8 +140,8 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Starts a data plane that follows a change feed, and whose balancer connects to tasks through
-   * the given fault-injection relays, if any.
+   * Starts a data plane that keeps itself up to date from a change feed. If {@code relays} is not
+   * null, the load balancer connects to tasks through these relays, which inject network faults.
    *
    * @deprecated only for other parts of this library
    */
@@ -505,10 +505,12 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Returns the connection counts of the tasks, and resets the counts of accepted connections. May
-   * be called from any thread.
+   * Returns each task's numbers of open and newly accepted connections. The number of accepted
+   * connections is then reset, so that each connection is reported once. May be called from any
+   * thread.
    *
-   * @param all true for all tasks, false for only the tasks that were withdrawn from the balancer
+   * @param all true for all tasks, false for only the tasks that have been removed from the load
+   *     balancer
    * @deprecated only for other parts of this library
    */
   @Deprecated(since = "0.4.0")

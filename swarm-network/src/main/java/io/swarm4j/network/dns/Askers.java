@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 public interface Askers {
 
   /**
-   * Returns whether a client has its own DNS servers configured after this server. Its queries for
-   * names outside the swarm are then refused, so that it falls back to those servers.
+   * Returns whether a DNS client's resolver configuration lists further DNS servers after this one.
+   * If so, this server refuses the client's queries for names outside the swarm, so that the client
+   * falls back to those servers.
    */
   boolean hasOwnServers(Holder asker);
 

@@ -19,7 +19,7 @@ import java.util.Map;
 public enum MemberNames {
   /** A task resolves once it is ready to serve clients. This is the default. */
   READY,
-  /** A task resolves as soon as it starts, whether or not it is healthy. */
+  /** A task appears in DNS answers as soon as it starts, whether or not it is healthy. */
   STARTED;
 
   private static final String LABEL = "swarm4j.dns.members";

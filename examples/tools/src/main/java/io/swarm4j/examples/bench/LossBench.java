@@ -64,7 +64,10 @@ final class LossBench {
     this.workers = workers;
   }
 
-  /** An operation on the services or nodes whose effect on requests is measured. */
+  /**
+   * An operation such as an update or a drain, during which the benchmark measures the effect on
+   * client requests.
+   */
   private interface Change {
     void run();
   }

@@ -91,8 +91,9 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Injects up to the given number of faults, combining them only with the given actions. Returns
-   * the violations, or an empty list if there were none.
+   * Injects up to {@code faults} faults into the cluster, one after another. During each fault,
+   * performs one action that is chosen at random from {@code actions}, such as draining a node.
+   * Returns the violated guarantees, or an empty list if there were none.
    */
   List<String> run(int faults, List<Action> actions) throws IOException, InterruptedException {
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
@@ -284,11 +285,11 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Performs an action during a member's fault. Requests to the swarm are sent through another
-   * member.
+   * Performs an action, such as a drain, while a fault affects one cluster member. Requests to the
+   * swarm are sent through another member.
    *
-   * @param struck the faulty process if it still accepts commands, or null. If it is null, a clock
-   *     action changes another member's clock instead.
+   * @param struck the affected member's process, or null if it no longer accepts commands. If it is
+   *     null, an action that shifts the clock is applied to another member instead.
    */
   private void act(Action action, int member, @Nullable ManagerProcess struck)
       throws IOException, InterruptedException {

@@ -147,8 +147,9 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Toggles whether a member is configured with a new secret while still accepting the original
-   * one. The change takes effect at its next start.
+   * Toggles a member between two configurations of the cluster secret. In one, the member has only
+   * the original secret. In the other, it uses a new secret but still accepts the original one. The
+   * change takes effect at the member's next start.
    */
   void changeSecret(int number) {
     newSecret[number - 1] ^= true;
@@ -163,8 +164,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the longest failover time (the time within which work moves off a lost node) that any
-   * member is configured with. The cluster uses this value.
+   * Returns the longest failover time that any member is configured with, which is the value that
+   * the cluster uses. The failover time is the time within which work moves off a lost node.
    */
   Duration longestFailover() {
     return failover.plus(Collections.max(List.of(extraFailover)));

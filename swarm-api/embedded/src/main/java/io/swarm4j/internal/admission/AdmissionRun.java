@@ -83,8 +83,9 @@ public final class AdmissionRun {
   }
 
   /**
-   * Returns the service spec as the admission hooks have changed it, or {@code wanted} if they have
-   * not reviewed it yet. A request needs this method only if its logic depends on the final spec.
+   * Returns the service spec including the changes that the admission hooks have made. Returns
+   * {@code wanted} if the hooks have not reviewed the spec yet. Admission applies to every request
+   * anyway, so a request needs to call this method only if its own logic depends on the final spec.
    */
   static ServiceSpec admitted(State state, @Nullable Service present, ServiceSpec wanted) {
     AdmissionRun review = CURRENT.get();

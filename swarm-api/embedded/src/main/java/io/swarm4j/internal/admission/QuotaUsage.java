@@ -158,8 +158,8 @@ final class QuotaUsage {
   }
 
   /**
-   * Returns the spec that an automatic rollback would restore if the service's current update
-   * failed, or null if no automatic rollback can happen.
+   * Returns the spec that the service would automatically roll back to if its current update
+   * failed. Returns null if no automatic rollback can happen.
    */
   private static @Nullable ServiceSpec wayBack(Service service, List<ServiceSpec> running) {
     ServiceSpec now = service.spec();

@@ -237,8 +237,8 @@ public final class CallQueue implements Reconciler {
         tx.by(ticket.actor(), before);
       }
     } catch (SwarmException tooLarge) {
-      // Rolls back only this call, because an exception from a reconciler would discard the whole
-      // pass of the control loop.
+      // Undoes only the failed start of this job run. Letting the exception escape would discard
+      // all writes of the current pass of the leader's control loop.
       tx.rollback(before);
       LOG.warn("job={}: a waiting call cannot start: {}", job.name(), tooLarge.getMessage());
     }

@@ -66,8 +66,9 @@ final class DeadEnd {
   }
 
   /**
-   * Returns whether a grace period is running, so that {@link #isReached} may become true without
-   * any change to the state.
+   * Returns whether a failure of the stack has been detected, and the grace period before giving up
+   * on the stack has begun. In that case, {@link #isReached} may become true through the passing of
+   * time alone.
    */
   boolean isNear() {
     return doomedSince != null || crashingSince != null;

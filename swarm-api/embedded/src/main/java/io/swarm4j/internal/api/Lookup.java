@@ -71,7 +71,7 @@ final class Lookup {
     try {
       name = serviceOfAnyStack(state, key.substring(0, dot)).name() + key.substring(dot);
     } catch (NotFoundException noService) {
-      return null; // Returns null so that the caller reports the error with the full key.
+      return null; // The caller's error then quotes all of key, not its prefix.
     }
     Task task = taskNamed(state, name);
     if (task == null) {

@@ -164,7 +164,8 @@ public record NetworksApi(Host host) implements Networks {
     // Looks for users of the ingress network in all scopes, because the scopes share that network.
     State seen = network.spec().ingress() ? Confinement.whole(state) : state;
     List<Service> services = new ArrayList<>(seen.services());
-    // Report live services first, because removed services release the network without user action.
+    // Sorts removed services last, so that the error names a service that still exists if there is
+    // one. A removed service releases the network without user action.
     services.sort(Comparator.comparing(Service::isRemoved));
     for (Service service : services) {
       if (service.isRemoved() && seen.tasksOf(service.id()).isEmpty()) {

@@ -263,8 +263,9 @@ public final class Registers implements RegisterClient {
     if (call.type() != Type.COMPARE_AND_SET) {
       return swarm.nodes().updateAsync(node, spec -> labelled(call, spec));
     }
-    // Catch up with the leader first. The whole node spec is written back, so it must be read from
-    // the version that the compare-and-set expects.
+    // Waits until this manager's state has caught up with the leader before reading the node's
+    // spec. The update replaces the whole spec, so it must be based on the version that the
+    // compare-and-set expects.
     return host.state()
         .caughtUp()
         .thenApply(done -> labelled(call, Lookup.node(host.known(), node).spec()))

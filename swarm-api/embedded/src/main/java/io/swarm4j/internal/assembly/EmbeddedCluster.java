@@ -471,8 +471,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Returns the errors about the container's health probes if no node can execute the probes, and
-   * otherwise an empty list. If at least one node can, choosing that node is left to the scheduler.
+   * Checks whether any node can execute the container's health probes. If one can, returns an empty
+   * list and leaves the choice of the node to the scheduler. Otherwise, returns the errors that the
+   * first node in name order reports.
    */
   @Override
   public List<Fault> unanswerable(State state, ContainerSpec spec) {

@@ -60,7 +60,11 @@ public record Convergences(
   private record Verdict(
       Standing standing, String why, Instant since, @Nullable Convergence outcome) {}
 
-  /** Returns the outcome of waiting for a service, or null if the service is still changing. */
+  /**
+   * Returns the result for a caller that waits for the service to converge, for example that the
+   * service has converged or was removed. Returns null if the service is still changing, so that
+   * the caller must keep waiting.
+   */
   public @Nullable Convergence judge(ServiceId id) {
     Service service = view.service(id);
     if (service == null || service.isRemoved()) {

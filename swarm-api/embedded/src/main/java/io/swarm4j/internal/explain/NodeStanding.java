@@ -33,7 +33,8 @@ public record NodeStanding(
    */
   public NodeAccount account(Node node) {
     boolean ready = node.status().state() == NodeState.READY;
-    // An unreachable node cannot report stops, so count only its tasks that should still run.
+    // Counts the node's running tasks. On an unreachable node, tasks that were ordered to stop are
+    // left out, because the node cannot report that they have stopped.
     int running =
         (int)
             view.tasksOn(node.id()).stream()

@@ -271,8 +271,9 @@ public record Tally(
   }
 
   /**
-   * Returns whether the service lacks tasks that the restart policy will not replace, and nothing
-   * else is in progress.
+   * Returns whether the service will stay short of tasks. This is the case if some tasks have
+   * failed, the restart policy will not replace them, and no other task has yet to start or be
+   * replaced.
    */
   boolean isGivenUp() {
     return !changing && givenUp > 0 && running + completed + givenUp >= wanted;

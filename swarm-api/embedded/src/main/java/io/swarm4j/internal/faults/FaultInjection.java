@@ -106,7 +106,8 @@ public final class FaultInjection implements AutoCloseable {
       return rules.talk(from, to);
     }
     CountDownLatch over = new CountDownLatch(1);
-    // Stop waiting when the rules change, because the latency fault may have ended.
+    // Ends the wait early whenever the injected faults change, because the latency fault may have
+    // been removed.
     Runnable early = over::countDown;
     rules.watch(early);
     loop.schedule(roundTrip, early);

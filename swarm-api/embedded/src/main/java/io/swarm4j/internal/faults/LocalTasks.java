@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the tasks that actually exist on the nodes, independently of the managers' state, and
- * whether each task's traffic passes through the fault injection relays. Thread-safe.
+ * Tracks the tasks that actually exist on the nodes, independently of the managers' state. For each
+ * task, this class also records whether its traffic passes through the relays that inject network
+ * faults. Thread-safe.
  */
 final class LocalTasks {
   private final Map<TaskId, LocalTask> live = new ConcurrentHashMap<>();

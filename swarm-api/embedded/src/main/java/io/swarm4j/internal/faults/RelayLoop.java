@@ -167,8 +167,8 @@ final class RelayLoop implements AutoCloseable {
   }
 
   /**
-   * Returns whether the given time has been reached. If it has not, arranges for all relays to be
-   * advanced at that time.
+   * Returns whether the given time has been reached. If it has not, schedules this loop to wake up
+   * at that time and let all relays process their pending data.
    */
   boolean isDue(Instant moment) {
     if (!moment.isAfter(now())) {

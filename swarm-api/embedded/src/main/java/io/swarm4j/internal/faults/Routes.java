@@ -103,8 +103,9 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
   }
 
   /**
-   * Returns the peer that represents a client which has connected directly to the given address of
-   * the load balancer, without passing a fault injection relay.
+   * Returns the {@link Peer} that stands for a client when injected faults are matched against its
+   * connection. This method is for clients that have connected directly to the load balancer's
+   * address {@code frontend}, without passing a fault injection relay.
    */
   Peer client(InetSocketAddress frontend) {
     Peer node = entrance(frontend.getAddress());
@@ -138,8 +139,9 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
   }
 
   /**
-   * Returns whether a fault blocks connection attempts on the route. A route to a virtual IP
-   * address is blocked only if all of the service's running tasks are unreachable.
+   * Returns whether an injected network fault blocks connection attempts from the route's source to
+   * its destination. If the destination is a service's virtual IP address, the route is blocked
+   * only if all running tasks of the service are unreachable.
    */
   boolean isSilent(Route route) {
     List<Peer> backends = route.kind() == Route.Kind.VIRTUAL ? backends(route.to()) : List.of();

@@ -46,8 +46,9 @@ final class SoleLog implements Log, Log.Replica {
   }
 
   /**
-   * Grants or revokes leadership according to the underlying log and the current faults. Leadership
-   * is granted only after the manager's last proposal has been written to disk.
+   * Notifies the manager when it gains or loses leadership. The manager leads only while the
+   * wrapped log has made it the leader and no injected fault has stopped or frozen it. Regaining
+   * leadership is delayed until the manager's last proposed log entry has been written to disk.
    */
   private synchronized void adjust() {
     boolean wanted = offered && rules.talk(manager, manager);

@@ -57,8 +57,9 @@ public final class HistoryWords {
   private final Map<TaskId, String> leftBehind = new HashMap<>();
 
   /**
-   * The tasks that the commit terminated, or marked for replacement because their node was lost,
-   * keyed by service id and slot. The map is null until it is first needed.
+   * The tasks that ended in the commit that this object describes, keyed by service id and slot. A
+   * task also counts as ended if the commit marked it for replacement because its node was lost.
+   * The map is null until it is first needed.
    */
   private @Nullable Map<List<Object>, Task> ended;
 

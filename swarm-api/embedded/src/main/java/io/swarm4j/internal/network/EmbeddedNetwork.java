@@ -99,8 +99,8 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Adopts an address plan, and starts the user-space data plane if this process has leased the
-   * plan's addresses.
+   * Stores the plan that defines the swarm's local IP addresses. If this process has reserved a
+   * block of addresses for the plan, also starts the user-space data plane.
    *
    * @param relays the relays that inject network faults, or null if fault injection is disabled
    */

@@ -196,7 +196,9 @@ final class ControllerTerm {
         return;
       }
       if (call != null) {
-        due |= call.hasBegun(); // A call that has not started yet will see the change anyway.
+        // Requests another controller call only if the current one has begun. Otherwise, the
+        // current call will still see the record's latest state.
+        due |= call.hasBegun();
         return;
       }
       if (ended || !isOf(leader)) {

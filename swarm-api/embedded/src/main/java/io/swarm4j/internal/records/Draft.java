@@ -82,8 +82,8 @@ final class Draft {
     this.now = host.now();
     this.context = context;
     this.seed = seed;
-    // Counts the caller's scope as written to, because the commit stores its receipt (the record
-    // that the request was applied) there.
+    // Marks the caller's scope as modified, because the commit always writes a receipt into that
+    // scope. A receipt is the stored record that the request was applied.
     writesIn(host.scope());
   }
 
@@ -110,8 +110,9 @@ final class Draft {
   }
 
   /**
-   * Records a read for validation at commit time, and returns the state to read from. That state is
-   * the snapshot with the draft's earlier writes applied.
+   * Records that the transaction reads {@code key}, so that the commit can check the read for
+   * conflicts. Returns the state to read from, which is the transaction's snapshot plus its own
+   * earlier writes.
    */
   State read(Premise.Key key) {
     requireOpen();

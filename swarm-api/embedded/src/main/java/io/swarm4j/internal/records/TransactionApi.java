@@ -137,8 +137,9 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   @Override
   public Written apply(ServiceSpec spec) {
     Premise.Key key = key(Premise.Type.SERVICE, spec.name());
-    // A controller applies the same spec repeatedly. Its image tag is resolved only once, so that a
-    // tag that moves does not trigger an update.
+    // Resolves the image tag, unless a controller is applying an image that the stored service has
+    // already resolved. A controller applies the same spec repeatedly, and resolving again would
+    // update the service whenever the tag points to a new image.
     if (!ofController
         || !(key.find(draft.snapshot()) instanceof Service present
             && AppliedSpec.knowsImage(present, spec))) {

@@ -45,8 +45,8 @@ public record Access(
   }
 
   /**
-   * Returns a {@code Swarm} that sees all scopes, given an operator's {@code Swarm} that may be
-   * confined to the default scope.
+   * Returns a {@code Swarm} that sees all scopes. The argument must belong to an operator rather
+   * than a tenant, but may be confined to the default scope.
    */
   @SuppressWarnings("deprecation") // The method is deprecated only for external users.
   public static Swarm allScopes(Swarm operator) {
@@ -122,7 +122,10 @@ public record Access(
     return local(seat);
   }
 
-  /** Returns the part of the swarm that the given node knows locally, confined to one scope. */
+  /**
+   * Returns the part of the swarm that the given node knows locally. The result shows a single
+   * scope, which is the default scope unless the node's API belongs to a tenant.
+   */
   static Swarm local(NodeSeat seat) {
     Swarm local = seat.standing() == NodeSeat.Standing.ACTIVE ? seat.local() : null;
     return local == null ? member(seat) : confined(local);

@@ -38,7 +38,7 @@ public final class OriginGuard {
             || ADDRESS.matcher(wanted).matches()
             || OWN_NAME.matcher(wanted).matches()
             || names.contains(wanted.replaceFirst(":\\d+$", ""))
-            || wanted.contains("/") // Older clients send the path of the Unix socket as the host.
+            || wanted.contains("/") // Older Docker clients send the Unix socket's path as Host.
             || wanted.contains("%2f");
     if (!known) {
       throw new ApiException(

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * web.4.<task id>}.
  *
  * @param view the state in which tasks are looked up
- * @param self the node that serves the request, whose containers take precedence in lookups. It is
- *     null for a tenant, for whom the containers of all nodes count as local.
+ * @param self the node that serves the request. Lookups prefer the containers of this node. It is
+ *     null if the caller is a tenant, because a tenant sees the containers of all nodes as local
  * @param index the index of tasks by container id, or null to scan the view
- * @param unreachable the last known state of the whole swarm if this manager has no leader, and an
- *     empty view otherwise
+ * @param unreachable a fallback for tasks that are not found in {@code view}. While this manager
+ *     has no leader, it is the last known state of the whole swarm. Otherwise it is empty
  */
 public record TaskContainers(
     View view, @Nullable NodeId self, @Nullable PerSwarm<ContainerIndex> index, View unreachable) {

@@ -122,8 +122,9 @@ public final class Fields {
   }
 
   /**
-   * Returns whether an unread field is present and has a value that is not {@linkplain #isEmpty
-   * empty}.
+   * Returns whether the JSON object has a field with this name and a value that is not {@linkplain
+   * #isEmpty empty}. Reading a field consumes it, so the result is false for a field that has
+   * already been read.
    */
   boolean says(String name) {
     JsonNode value = unread.get(name.toLowerCase(Locale.ROOT));

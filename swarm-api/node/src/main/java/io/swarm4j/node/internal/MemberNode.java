@@ -562,8 +562,8 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Starts the agent, ends a drain from the previous shutdown, and announces this node's manager,
-   * if any, to the leader.
+   * Starts the agent. If the node was drained for its previous shutdown, asks the leader to make it
+   * active again. If the node is a manager, also reports the manager's address to the leader.
    */
   private void meet(@Nullable ManagerPart part) {
     if (closed) {

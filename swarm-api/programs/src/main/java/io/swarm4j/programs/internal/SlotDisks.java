@@ -127,11 +127,12 @@ final class SlotDisks {
   }
 
   /**
-   * Returns the writable files (the disk) for a task that is about to start. In a Compose project,
-   * the task normally takes over the disk of the task that it replaces.
+   * Returns the disk for a task that is about to start. A disk is the folder with the task's
+   * writable files. In a Compose project, the task normally takes over the disk of the task that it
+   * replaces.
    *
-   * @param own the task's own folder, which holds the disk if it is not kept for a later task
-   * @param hasDataFolder whether the program declares a data folder
+   * @param own the task's own folder, in which the disk is created if no later task will reuse it
+   * @param hasDataFolder whether the task's program declares a data folder
    * @param kill kills the task, even if its process has not started yet
    */
   Disk claim(TaskContext task, Path own, boolean hasDataFolder, Runnable kill) throws IOException {

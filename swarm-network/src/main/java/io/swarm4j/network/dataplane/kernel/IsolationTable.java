@@ -35,12 +35,13 @@ record IsolationTable(Isolation isolation, int port) {
   private static final int BEFORE_NAT = -110;
 
   /**
-   * The rules for new connections from a tenant's tasks to the address of a node. They allow only
-   * DNS queries, the ports of the routing mesh, and the ports of routers (services such as reverse
-   * proxies that serve all tenants).
+   * The nft rules for new connections from a tenant's tasks to the address of a node. They allow
+   * only DNS queries, the ports of the routing mesh, and the ports of routers. A router is a
+   * service that serves all tenants, such as a reverse proxy.
    *
-   * <p>A connection to a port of the routing mesh is marked, so that this node translates it. It
-   * must not travel to the addressed node, where a host program may be using the port.
+   * <p>A connection to a port of the routing mesh is marked, so that this node applies destination
+   * NAT and sends it directly to a task. The connection must not reach the node that it addresses,
+   * because a program on that host may be using the same port.
    */
   private static final List<String> CALLS =
       List.of(

@@ -171,8 +171,9 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns one entry for each container on this node, and recomputes {@link #outlooks}. A
-   * container has an additional task for each network that it was connected to after its creation.
+   * Returns one entry for each container on this node, and recomputes the containers' DNS settings
+   * in {@link #outlooks}. Several tasks can share an entry, because a standalone container gets an
+   * additional task for each network that it is connected to after its creation.
    */
   private List<LocalTask> tasks(State state, Map<TaskId, NetworkNamespace> namespaces) {
     Map<NetworkNamespace, List<Task>> containers = new LinkedHashMap<>();

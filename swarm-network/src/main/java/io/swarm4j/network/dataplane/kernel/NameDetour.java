@@ -16,6 +16,8 @@ public sealed interface NameDetour permits BeforeEngine, Redirect {
    */
   @Nullable InetSocketAddress wayBack();
 
-  /** Returns the nft commands that add the redirection to the container's table. */
+  /**
+   * Returns the nft commands that set up this DNS redirection in the container's nftables table.
+   */
   List<String> create();
 }

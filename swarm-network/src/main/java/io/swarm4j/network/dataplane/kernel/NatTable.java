@@ -341,8 +341,8 @@ record NatTable(
   }
 
   /**
-   * Passes the key and the endpoint of each element in the load-balancing maps of the given kind to
-   * {@code action}.
+   * Iterates over the nft maps that select a backend for one kind of destination, such as virtual
+   * addresses. Passes the key and the backend's address of each map element to {@code action}.
    */
   void forEachSlot(Kind kind, BiConsumer<String, String> action) {
     elements.forEach(

@@ -132,7 +132,8 @@ final class StaleFlows {
     List<String> commands = changes(Family.V4, old, next, pair -> true);
     Set<String> opened = frontends(next);
     opened.removeAll(frontends(old));
-    // Remove the elements first, so that adding them restarts their timeout.
+    // Deletes the newly served UDP ports from the nft set before adding them, so that a port that
+    // is already in the set gets a new timeout.
     commands.addAll(remove(Family.V4, OPENED, opened));
     commands.addAll(Family.V4.elements("add", OPENED, opened));
     return commands;

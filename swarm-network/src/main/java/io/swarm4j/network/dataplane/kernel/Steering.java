@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of the host's {@link NatTable} that marks the packets that {@link HostRouting} must
- * route into overlay networks: packets to published ports, and replies to tasks. Other packets to
- * the same addresses are meant for machines on the host's own networks.
+ * Generates the rules in the host's {@link NatTable} that mark packets for routing into overlay
+ * networks. {@link HostRouting} routes the marked packets. Only packets to published ports and
+ * replies to tasks are marked. Unmarked packets with the same destination addresses are meant for
+ * machines on the host's own networks.
  *
- * <p>The rules use only information that connection tracking has anyway, so they also work for
- * connections that are older than the table.
+ * <p>The rules use only information that connection tracking keeps anyway, so they also work for
+ * connections that were opened before the table was created.
  */
 final class Steering {
   /**

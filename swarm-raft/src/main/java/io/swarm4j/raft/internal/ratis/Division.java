@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
 
   /**
-   * The value that is reported as the time since the last leadership confirmation if there has been
-   * no confirmation. It is longer than any lease.
+   * The duration to report when asked how long ago the Raft leader was last confirmed, if it has
+   * never been confirmed. The value is longer than any lease.
    */
   public static final Duration NEVER = Duration.ofDays(1);
 

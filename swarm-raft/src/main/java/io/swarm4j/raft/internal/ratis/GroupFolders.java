@@ -38,7 +38,10 @@ public final class GroupFolders {
     return Files.exists(ready) ? ready : directory.resolve(group.toString());
   }
 
-  /** Returns whether the manager has left the given group for a new group. */
+  /**
+   * Returns whether the manager has switched from the given Raft group to a new one. In that case,
+   * the old group's directory has been renamed to mark it as superseded.
+   */
   public static boolean hasLeft(Path directory, UUID group) {
     return Files.exists(directory.resolve(group + SUPERSEDED));
   }

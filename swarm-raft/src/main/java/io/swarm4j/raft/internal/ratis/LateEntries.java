@@ -15,7 +15,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 public final class LateEntries implements ServerInterceptor {
   private volatile boolean ending;
 
-  /** Starts dropping requests. Called when the follower begins to close. */
+  /**
+   * Makes this interceptor drop all further AppendEntries requests. Called when the Raft follower
+   * begins to close.
+   */
   public void dropFromNowOn() {
     ending = true;
   }

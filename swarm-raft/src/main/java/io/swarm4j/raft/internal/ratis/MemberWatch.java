@@ -19,8 +19,8 @@ public final class MemberWatch implements AutoCloseable {
   private final Findings findings;
 
   /**
-   * Receives the failure that the watch detects. At most one method is called, once, on the watch's
-   * loop.
+   * A listener for failures of the local Raft member. Only the first failure is reported, on the
+   * event loop of the {@link MemberWatch}.
    */
   public interface Findings {
     void directoryDeleted();

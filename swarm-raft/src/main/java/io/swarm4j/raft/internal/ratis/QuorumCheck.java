@@ -17,13 +17,16 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms for a linearizable read that a majority is still in a given term, which proves that no
- * newer leader had been elected when the read began. This class is thread-safe.
+ * Confirms for a linearizable read that a majority of the Raft group is still in a given term. This
+ * proves that no newer leader had been elected when the read began. This class is thread-safe.
  *
- * <p>Ratis confirms each commit index with a majority only once. It answers further reads at that
- * index immediately, even on a leader that has been replaced. The reading member therefore queries
- * the terms of the other members itself. The query is a pre-vote that cannot be granted, so it has
- * no side effects, and managers of every version answer it.
+ * <p>Ratis's own check is not sufficient. Ratis contacts a majority only once for each commit
+ * index, and answers further reads at that index immediately, even on a leader that has been
+ * replaced.
+ *
+ * <p>The member that serves the read therefore asks the other members for their terms. It does so
+ * with a pre-vote request that cannot be granted. Such a request has no side effects, and managers
+ * of every version answer it.
  */
 public final class QuorumCheck {
   /**

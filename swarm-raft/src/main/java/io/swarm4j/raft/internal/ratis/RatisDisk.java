@@ -25,7 +25,8 @@ public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
       return new Written(
           ratis.getRaftLog().getFlushIndex(),
           ratis.getRaftStorage().getMetadataFile().getMetadata().getTerm());
-      // This failure is not expected, because Ratis reads the metadata file only once, at startup.
+      // Rethrows the failure as unchecked, because it should never occur. Ratis reads the metadata
+      // file at startup and answers later calls from memory.
     } catch (IOException unexpected) {
       throw new UncheckedIOException(unexpected);
     }

@@ -4,8 +4,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /**
- * Selects the TLS implementation for connections between nodes. Without an explicit choice, the
- * Ratis server requires its bundled BoringSSL.
+ * Selects the TLS implementation for connections between nodes. The choice must be explicit,
+ * because by default the Ratis server works only with its bundled BoringSSL library.
  */
 public final class TlsProvider {
 

@@ -11,7 +11,8 @@ public sealed interface Credential {
   record Issued(X509Certificate certificate) implements Credential {}
 
   /**
-   * A client certificate from another authority, which the embedding application maps to a caller.
+   * A client certificate that was issued by a certificate authority other than the swarm's. The
+   * embedding application decides which caller it identifies.
    */
   record Foreign(X509Certificate certificate) implements Credential {}
 

@@ -39,7 +39,10 @@ final class RateLimiter {
     paidUntil = now;
   }
 
-  /** Charges the base cost of a request, and returns how long the request must be delayed. */
+  /**
+   * Takes the fixed cost of one request from the token bucket, and returns how long that request
+   * must be delayed.
+   */
   Duration acquire(long now) {
     return charge(PER_REQUEST, now);
   }

@@ -84,9 +84,10 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   /**
-   * Delegates to {@code host} from now on, and resumes the calls that were waiting for a manager. A
-   * null host means that the manager has stopped. Watches of the previous manager are reported as
-   * lost, so that their listeners read the state again.
+   * Switches this backend to the manager behind {@code host}, and resumes the API calls that were
+   * waiting for a manager. A null host means that the manager has stopped. Open watches on the
+   * previous manager's state end, and their listeners are notified so that they read the state
+   * again.
    */
   public void use(@Nullable Host host) {
     List<CompletableFuture<Host>> released;

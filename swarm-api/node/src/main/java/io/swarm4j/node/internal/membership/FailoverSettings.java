@@ -61,8 +61,9 @@ public final class FailoverSettings implements Reconciler {
   }
 
   /**
-   * Returns a warning for the operator if the failover setting of some node differs from the
-   * swarm's value, or an empty string otherwise.
+   * Returns a warning for the operator if some node is configured with a different failover time
+   * than the swarm uses. Returns an empty string otherwise. The failover time is the time within
+   * which work moves off a lost node.
    */
   public static String warning(State state) {
     if (state.revision() == 0) {

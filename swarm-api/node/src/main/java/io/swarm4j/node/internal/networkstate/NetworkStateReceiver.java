@@ -33,16 +33,18 @@ public final class NetworkStateReceiver {
   private final Map<Id, StoreObject> objects = new LinkedHashMap<>();
 
   /**
-   * The encoded form of each received task and service. The leader compresses the next version of
-   * such an object with this form {@linkplain ObjectBatch#canBeBase as the dictionary}.
+   * The encoded bytes of each task and service, as last received. They are needed to decompress the
+   * object's next version, because the leader uses them {@linkplain ObjectBatch#canBeBase as the
+   * compression dictionary}.
    */
   private final Map<Id, Payload> encodings = new HashMap<>();
 
   private long revisionOfParts = -1;
 
   /**
-   * The revision for which {@code objects} is complete, or -1 before the first update and while
-   * further parts of an update are expected.
+   * The revision of the last update from the leader that was received in full. An update can
+   * consist of several messages. The value is -1 while some of them are outstanding, and before the
+   * first update.
    */
   private long complete = -1;
 

@@ -53,8 +53,9 @@ final class NetworkStateTable {
   }
 
   /**
-   * One version of an object, reduced to the fields that data planes need. The row also holds the
-   * object's cached encodings, and its topics, which determine the worker nodes that receive it.
+   * One version of a stored object, reduced to the fields that data planes need. The row also holds
+   * the object's cached encodings and its topics. A topic is a key, usually a network id, to which
+   * worker nodes subscribe in order to receive the object.
    */
   static final class Row {
     final StoreObject object;
@@ -200,9 +201,10 @@ final class NetworkStateTable {
   }
 
   /**
-   * Updates the table to a later state, and returns the rows that have changed.
+   * Brings this table up to date with {@code later}, a newer view of the swarm's state. Returns the
+   * old and the new version of each row that has changed.
    *
-   * @param changed the ids of all objects that were written or deleted since the previous state
+   * @param changed the ids of all objects that were written or deleted since the previous view
    */
   Collection<Update> advance(View later, Set<Id> changed) {
     view = later;

@@ -60,8 +60,9 @@ public final class RootChange implements Reconciler {
   }
 
   /**
-   * Returns the authority with a rotation to the root of {@code to} in progress. A rotation that
-   * was already in progress is replaced.
+   * Starts a rotation of the swarm's root certificate. Returns a copy of {@code authority} that
+   * records the root certificate of {@code to} as the new root. A rotation that was already in
+   * progress is replaced.
    *
    * @throws ConflictException if the key of the current root is kept by an external authority
    */

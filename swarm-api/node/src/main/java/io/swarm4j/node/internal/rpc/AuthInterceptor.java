@@ -166,8 +166,8 @@ public final class AuthInterceptor implements ServerInterceptor {
 
   /**
    * Authorizes a {@code Locate} call from another manager. A caller with a manager certificate is
-   * accepted even if it is not in the local state yet, because a manager without a leader may not
-   * have replayed enough of its log to know its peers.
+   * accepted even if this manager's state does not list it yet. Without a leader, this manager may
+   * not have replayed enough of its log to know the other managers.
    */
   private @Nullable Status judgeAsPeer(NodeIdentity caller) {
     Status denied = membership.judge(caller, true);

@@ -71,7 +71,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   }
 
   @SuppressWarnings(
-      "FutureReturnValueIgnored") // The future only reports that the connection has closed.
+      "FutureReturnValueIgnored") // The ignored future only reports the connection's close.
   private void admit(ChannelHandlerContext context, Channel connection) {
     SocketAddress client = connection.remoteAddress();
     Runnable end = () -> endTurn(context, client);

@@ -50,7 +50,7 @@ public final class LeaderCalls implements AutoCloseable {
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
   // Accessed only on the loop.
   private final Set<Attempt<?, ?>> pausing = new LinkedHashSet<>();
-  // Accessed only on the loop.
+  // The manager address that each attempt is currently calling. Accessed only on the loop.
   private final Map<Attempt<?, ?>, HostPort> asking = new LinkedHashMap<>();
   private volatile boolean closed;
 

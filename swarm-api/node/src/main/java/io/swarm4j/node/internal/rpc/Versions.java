@@ -37,8 +37,9 @@ public record Versions(int oldest, int newest) {
   }
 
   /**
-   * Converts a message to a form that a peer with these versions understands. Returns null if there
-   * is no such form, in which case the message must not be sent.
+   * Converts a message to the newest protocol version in this range, so that a peer that supports
+   * the range can decode it. Returns null if the conversion is impossible, in which case the
+   * message must not be sent.
    */
   <T> @Nullable T understood(Class<T> type, T message) {
     try {

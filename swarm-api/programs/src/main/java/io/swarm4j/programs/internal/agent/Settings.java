@@ -15,8 +15,8 @@ public final class Settings {
   public static final String VARIABLE = "SWARM4J_AGENT";
 
   /**
-   * The address through which a program reaches 127.0.0.1 of the machine. For the program,
-   * 127.0.0.1 itself refers to its own task.
+   * The address that a task's program must use to reach the host's 127.0.0.1. If the program
+   * connects to 127.0.0.1 directly, it reaches its own task instead.
    */
   public static final String HOST_GATEWAY = "127.0.0.254";
 
