@@ -17,8 +17,12 @@ final class FileVersions {
   private FileVersions() {}
 
   /**
-   * Returns the wanted files whose version the task does not have yet, and whose change policy
-   * updates running tasks.
+   * Returns the secret and config files that must be replaced inside a running task. A file is
+   * included if the task does not have its version yet, and its change policy updates running
+   * tasks.
+   *
+   * @param wanted the files that the task should have
+   * @param inPlace the versions that the task has now
    */
   static List<TaskFile> outdated(List<TaskFile> wanted, List<PayloadVersion> inPlace) {
     return wanted.stream()

@@ -64,8 +64,8 @@ final class Readiness implements HealthChecks.Listener {
   }
 
   /**
-   * Adds each port that the task opens to its status. A task may open an undeclared port after it
-   * has reached {@code RUNNING}.
+   * Records in the task's status each port on which the task starts to listen. A task may open an
+   * undeclared port after it has reached {@code RUNNING}.
    */
   void followPorts(Container present) {
     present.onPort(port -> loop.execute(() -> amend(running -> running.withExposedPort(port))));

@@ -183,7 +183,10 @@ final class TaskStreams {
   /** The node's end of one open stream. */
   interface OpenStream {
 
-    /** Starts the stream's operation on the task's container. This method is called once. */
+    /**
+     * Starts what the manager has requested on the task's container, such as reading its logs or
+     * running a command. This method is called once.
+     */
     void start(Container container);
 
     /** Handles a message from the manager, such as input or more flow-control credit for output. */

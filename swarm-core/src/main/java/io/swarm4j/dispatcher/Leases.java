@@ -68,8 +68,8 @@ final class Leases {
   private @Nullable ControlLoop writes;
 
   /**
-   * The lease, or time-limited permission to run, of a task that must never overlap with its
-   * replacement. The task is assigned to a node and has not terminated.
+   * A time-limited permission to run a task that must never overlap with its replacement. The task
+   * is assigned to a node and has not terminated.
    */
   private static final class Lease {
     private final Task task;
@@ -216,9 +216,9 @@ final class Leases {
   }
 
   /**
-   * Checks whether a fenced task (one that must never overlap with another task of its slot) must
-   * not start yet. This is the case after the state was recovered, while tasks that are missing
-   * from it may still hold a lease to run.
+   * Checks whether a fenced task must delay its start because the swarm was restored or recovered.
+   * A fenced task must never overlap with another task of its slot. The restored state may lack
+   * such a task that still holds a lease and is still running.
    */
   static boolean awaitsLostLeases(State state, Task task) {
     return task.isDesiredAlive()

@@ -29,10 +29,7 @@ final class ReconnectGrace {
   /** The number of heartbeat periods in which nodes must find and register with a new leader. */
   static final int ELECTION_BEATS = 6;
 
-  /**
-   * The minimum number of nodes without a session at which the leader gives nodes extra time to
-   * reconnect.
-   */
+  /** The leader extends the reconnect timeout when at least this many nodes have no session. */
   private static final int MANY = 250;
 
   private static final Duration PER_NODE = Duration.ofMillis(20);

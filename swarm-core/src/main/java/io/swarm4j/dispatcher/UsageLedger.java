@@ -29,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains the cumulative resource usage of tasks, services and scopes on the leader. It combines
- * the stored {@link UsageAccount}s with newer totals that exist only in memory.
+ * the totals that are stored as {@link UsageAccount}s with newer totals that exist only in memory.
  *
- * <p>To limit writes to the log, an account is stored when its task terminates, and otherwise at a
- * checkpoint one minute after a sample. When a task or service is deleted, its account is added to
- * the account of its service or scope in the same transaction, so the sums do not change. Nothing
- * is stored until an upgrade is finished, because a usage query must not raise the swarm's feature
- * level. This class is confined to the manager's loop.
+ * <p>To limit writes to the log, a task's total is stored only when the task terminates, or one
+ * minute after a new usage sample. When a task is deleted, its total is added to that of its
+ * service. When a service is deleted, its total is added to that of its scope. This happens in the
+ * transaction of the deletion, so the sums do not change.
+ *
+ * <p>During an upgrade, nothing is stored until the swarm's feature level supports usage accounts,
+ * because a usage query must not raise that level. This class is confined to the manager's loop.
  */
 final class UsageLedger implements Reconciler {
   private static final Duration CHECKPOINT = Duration.ofMinutes(1);

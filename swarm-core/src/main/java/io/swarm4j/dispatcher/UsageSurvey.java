@@ -87,8 +87,9 @@ final class UsageSurvey {
   }
 
   /**
-   * Runs the query. The returned stage completes once the state behind the report is committed, and
-   * fails if this manager loses leadership first.
+   * Collects usage samples from the nodes, and returns a stage with the resulting report. The stage
+   * completes once the state from which the report was computed is committed. It fails if this
+   * manager loses leadership first.
    */
   CompletionStage<UsageReport> run(State state) {
     for (Task task : tasks(state)) {

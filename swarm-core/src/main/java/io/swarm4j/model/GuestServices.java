@@ -27,8 +27,9 @@ public final class GuestServices {
   public static final String CONTAINER_LABEL = LABEL + ".container";
 
   /**
-   * The label of a standalone container that holds the address of a DNS server. The node has
-   * inserted this server before the DNS servers that the client requested for the container.
+   * The label of a standalone container that holds the address of the node's DNS server. When the
+   * container was created, the node put this address first in the container's list of DNS servers,
+   * ahead of those that the client requested.
    */
   public static final String SERVER_LABEL = LABEL + ".dns";
 

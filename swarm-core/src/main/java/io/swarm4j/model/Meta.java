@@ -64,7 +64,8 @@ public record Meta(
   /**
    * {@return a copy of this metadata with the given owner}
    *
-   * @param record the id of the owning record, or null to keep the current owner
+   * @param record the id of the {@link StoredRecord} that owns the object, or null to keep the
+   *     current owner
    */
   public Meta ownedBy(@Nullable RecordId record) {
     return record == null ? this : new Meta(version, createdAt, updatedAt, scope, record);

@@ -46,10 +46,10 @@ public record Volume(
    *
    * @param service the name of the service
    * @param slot the slot whose data the volume holds
-   * @param source the volume name that the slot's tasks request, in which placeholders for the node
-   *     are not expanded
-   * @param movedBy the task that started on this volume's node although the slot's data was on
-   *     another node, or null if that did not happen
+   * @param source the volume name as the slot's tasks request it. Template placeholders that refer
+   *     to the node are left unexpanded
+   * @param movedBy the task that moved the slot to this volume's node and left the old data on
+   *     another node, or null if the slot did not move
    * @param formerHome the host name of the node that had the slot's data before, or an empty string
    *     if the slot did not move
    */

@@ -91,7 +91,8 @@ final class ClockSteps {
       return clock.bounds(
           (int) tx.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).count());
     }
-    // Uses the leader's time as both bounds, because the managers share one clock.
+    // Returns the leader's time as both the earliest and the latest possible time. All managers
+    // share one clock in this case, so they cannot disagree.
     return Optional.of(new SwarmClock.Bounds(tx.now(), tx.now()));
   }
 

@@ -57,8 +57,10 @@ final class GlobalMoves {
   }
 
   /**
-   * Removes a global task from a node that is no longer eligible. The task is stopped immediately
-   * if it is not ready or the move policy says so. Otherwise {@link #work} stops it later.
+   * Removes a global service's task from a node on which the service should no longer run, for
+   * example after a change of its placement constraints. The task is stopped immediately if it is
+   * not ready, or if the service's move policy is {@code AT_ONCE}. Otherwise the task is queued,
+   * and {@link #work} stops it later.
    */
   void leave(Transaction tx, Service service, Task task) {
     if (!task.status().isReady()

@@ -22,8 +22,8 @@ import java.util.Objects;
  */
 final class Holds {
   /**
-   * The prefix of the status message of a rollback that aborts an update which was still waiting
-   * for jobs, canaries or approval.
+   * The prefix of a rollback's status message when the rollback aborts a waiting update. An update
+   * can wait for jobs, canaries or approval.
    */
   static final String ABORTED = "release aborted";
 

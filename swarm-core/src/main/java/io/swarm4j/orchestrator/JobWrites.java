@@ -176,7 +176,10 @@ public final class JobWrites {
     return tx.put(service.withJob(next.withRuns(kept(tx, service, next.runs()))));
   }
 
-  /** Reopens a finished run, and restarts its deadline from the current time. */
+  /**
+   * Sets a finished run of a job back to running. The run's start time becomes the current time, so
+   * its deadline starts over.
+   */
   static Service resume(Transaction tx, Service service, JobRun run) {
     JobStatus status = status(tx, service);
     JobRun again =

@@ -445,9 +445,9 @@ final class Moves {
 
   private Task begin(Transaction tx, Service present, Task task, Departure departure) {
     Service service = ServiceWrites.forSuccessorOf(tx, present, task);
-    // Stops the old task first if the spec forbids overlapping tasks (is fenced). While an update
-    // waits for jobs, canaries or approval, the stable spec can be fenced even if the new spec is
-    // not.
+    // Stops the old task first if the spec that the new task will run forbids overlapping tasks.
+    // That may be the previous spec, while an update waits for jobs, canaries or approval. The
+    // previous spec can forbid overlaps even if the newest spec does not.
     UpdateOrder order =
         service.spec().isFenced()
             ? UpdateOrder.STOP_FIRST

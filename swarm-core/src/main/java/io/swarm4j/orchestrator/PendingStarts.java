@@ -88,9 +88,10 @@ final class PendingStarts {
   }
 
   /**
-   * Creates the tracker.
+   * Creates a tracker for tasks that are waiting to start.
    *
-   * @param overdue called when the delay has passed for a task that terminated while it was waiting
+   * @param overdue called when a task's restart delay ends, if the task has already terminated
+   *     without having started
    */
   PendingStarts(BiConsumer<Task, Transaction> overdue) {
     this.overdue = overdue;

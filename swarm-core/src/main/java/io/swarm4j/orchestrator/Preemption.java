@@ -146,8 +146,8 @@ public final class Preemption implements Reconciler {
   }
 
   /**
-   * Returns the priority of a task. It comes from the spec that currently applies to the task's
-   * slot, even if the task runs an earlier spec.
+   * Returns the priority of a task. The priority comes from the service spec that a new task in the
+   * same slot would get, even if this task still runs an earlier spec.
    */
   public static int priority(State state, Task task) {
     Service service = state.service(task.serviceId());
@@ -177,7 +177,8 @@ public final class Preemption implements Reconciler {
 
   /**
    * Tries to make room for the highest-priority tasks in {@code among} by stopping tasks of lower
-   * priority. Skips a task if the tasks that were stopped for it earlier are still stopping.
+   * priority. A waiting task is skipped while the victims of its previous preemption have not
+   * terminated.
    */
   private void search(Transaction tx, Collection<TaskId> among) {
     List<Task> next =

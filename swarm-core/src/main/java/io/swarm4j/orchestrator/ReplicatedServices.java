@@ -259,8 +259,8 @@ final class ReplicatedServices {
 
   private void replaceLost(Transaction tx, Service service, Task task, NodeId node) {
     Node from = tx.node(node);
-    // Replaces the task immediately. It has not taken over from its predecessor yet, so it needs no
-    // gradual move.
+    // Replaces the task immediately if the older task that it was meant to replace is still in the
+    // slot. The task has not taken over any work yet, so it needs no gradual move to another node.
     if (!Takeovers.predecessors(tx, task).isEmpty()) {
       restarts.restart(tx, service, task, LostNodes.reason(from, node), "");
       return;

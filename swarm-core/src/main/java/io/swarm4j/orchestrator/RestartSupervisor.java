@@ -195,8 +195,9 @@ public final class RestartSupervisor implements Reconciler {
    * Stops {@code old} if it is still running, and creates a replacement in its slot if the restart
    * policy allows that.
    *
-   * <p>While a roll-out is paused, a task that did not terminate on its own is replaced without
-   * being updated to the new spec, because moving a task is not a step of the roll-out.
+   * <p>While an update or rollback is paused, the replacement keeps the spec of {@code old}, unless
+   * {@code old} terminated on its own. Moving a task to another node must not advance the paused
+   * update.
    *
    * @param cause the reason for stopping the task; ignored if the task has already terminated
    * @return the new task, or null if no replacement was created

@@ -119,7 +119,9 @@ public final class ServiceOrchestrator implements Reconciler {
         && (before == null || before.state() != TaskState.COMPLETE);
   }
 
-  /** Checks whether a task was marked as lost with its node before a change, and no longer is. */
+  /**
+   * Checks whether a change has cleared the status reason which says that the task's node was lost.
+   */
   private static boolean isBack(@Nullable Task before, Task after) {
     return before != null && LostNodes.isCutOff(before) && !LostNodes.isCutOff(after);
   }

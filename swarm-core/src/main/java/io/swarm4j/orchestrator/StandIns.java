@@ -16,8 +16,9 @@ final class StandIns {
   private StandIns() {}
 
   /**
-   * Checks whether the slot has another active and reachable task that can do the work of {@code
-   * task}. That other task must be up to date, or have a spec version that is at least as new.
+   * Checks whether another task in the same slot can do the work of {@code task}. The other task
+   * must be desired to run, and its node must not be lost. It must also match the service's current
+   * spec, or have a spec version at least as new as that of {@code task}.
    */
   static boolean hasOne(State state, Service service, Task task) {
     return state.tasksIn(service.id(), task.slot()).stream()

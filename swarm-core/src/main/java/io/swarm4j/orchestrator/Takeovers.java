@@ -251,7 +251,8 @@ public final class Takeovers {
 
   private void work(Transaction tx, Service service, Set<TaskId> waiting) {
     int spare = spare(tx, service);
-    // Caches the first unsatisfied dependency for each spec version.
+    // Caches, for each version of the service's spec, the first dependency on another service that
+    // is not yet satisfied.
     Map<Long, Optional<Dependency>> unmet = new HashMap<>();
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext() && !tx.isFull(); ) {
       Task next = tx.task(i.next());

@@ -114,7 +114,10 @@ final class AttemptsAreCrashes implements Invariant {
     }
   }
 
-  /** Does nothing, because a single state does not show how often a slot has crashed. */
+  /**
+   * Does nothing. This invariant counts the crashes of each slot over a series of commits, and
+   * cannot be checked on a single state.
+   */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -128,9 +128,9 @@ final class CapacityIsKept implements Invariant {
   }
 
   /**
-   * Returns how many tasks of the same service on the node count against a task's per-node replica
-   * limit. These are the tasks that were already there when it was placed, and the tasks whose own
-   * limit is at least as strict. A task with a looser limit may legitimately arrive later.
+   * Counts the tasks on the node that count against the per-node replica limit of {@code task}. A
+   * task of the same service counts if it was on the node before {@code task} was placed, or if its
+   * own limit is at least as strict. A task with a looser limit may legitimately arrive later.
    */
   private static long counted(
       State state, Task task, NodeId node, Set<TaskId> placed, Set<TaskId> heirs) {

@@ -150,8 +150,9 @@ final class DeclaredWorkerInvariants {
     for (String machine : cluster.machines()) {
       if (cluster.machine(machine).paused
           || resumed.getOrDefault(machine, Instant.MIN).isAfter(noticed)) {
-        // Skips a machine that is paused or has just resumed, because it cannot know yet that its
-        // lease has expired. Only its outdated fencing token keeps it from writing.
+        // Ignores the tasks of a machine that is paused or has just resumed, because the machine
+        // cannot know yet that their leases have expired. Such a task may overlap with its
+        // replacement, and only its outdated fencing token keeps it from writing.
         continue;
       }
       for (TaskId task : cluster.runtime(machine).runningTasks()) {

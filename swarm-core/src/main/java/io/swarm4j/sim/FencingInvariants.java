@@ -45,8 +45,9 @@ final class FencingInvariants {
   }
 
   /**
-   * Records that no agent can currently stop these tasks, because their agent was killed or paused.
-   * Such a task counts as active only while it holds its lease.
+   * Records that nothing can currently stop these tasks, because their node's agent was killed or
+   * paused. From now on, the check for overlapping tasks counts such a task only until its lease
+   * expires.
    */
   void unguarded(Collection<TaskId> tasks) {
     unguarded.addAll(tasks);

@@ -29,7 +29,10 @@ final class FormingSwarm {
     voters.put(member, identity);
   }
 
-  /** Returns whether the node id on a member's disk is a voter of this swarm. */
+  /**
+   * Returns whether the member is a voter of this swarm under the node id that is currently on its
+   * disk.
+   */
   boolean hasVoter(SimulatedMember member) {
     return member.identity() != null && member.identity().equals(voters.get(member));
   }

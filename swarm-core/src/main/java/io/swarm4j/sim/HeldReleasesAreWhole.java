@@ -177,8 +177,8 @@ final class HeldReleasesAreWhole implements Invariant {
   }
 
   /**
-   * Checks that only canary tasks run a new spec that is still waiting for jobs, canaries or
-   * approval.
+   * Checks that only canary tasks run a service's new spec while the update waits for jobs,
+   * canaries or approval.
    */
   @Override
   public void check(State state, Consumer<String> breach) {

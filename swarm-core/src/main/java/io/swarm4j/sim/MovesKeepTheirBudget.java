@@ -133,8 +133,8 @@ final class MovesKeepTheirBudget implements Invariant {
   }
 
   /**
-   * Returns whether the deadline of the drain or the move has passed, so that the old task had to
-   * stop regardless of the move policy.
+   * Returns whether the node's drain has timed out, or whether a move caused by a placement change
+   * has timed out. In both cases the old task had to stop, regardless of the service's move policy.
    */
   private boolean isOverdue(Commit commit, Node node, Task successor, Takeover takeover) {
     Drain drain = node.drain();

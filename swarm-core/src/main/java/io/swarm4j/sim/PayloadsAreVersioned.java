@@ -56,8 +56,8 @@ final class PayloadsAreVersioned implements Invariant {
   }
 
   /**
-   * Checks that a commit which creates a version of a secret or config also updates every service
-   * that restarts its tasks on such a change.
+   * Checks that the commit which creates a new version of a secret or config also updates the
+   * services that use it with {@link ChangePolicy#RESTART}.
    */
   private static void mustBeFollowed(
       Commit commit, String scope, PayloadVersion news, Consumer<String> breach) {

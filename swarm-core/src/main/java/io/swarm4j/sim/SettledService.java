@@ -272,8 +272,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether a slot has a live task, or whether its last task exited and the restart policy
-   * may decline to replace it.
+   * Returns whether a slot needs no new task. This is the case if the slot has a task that should
+   * be running. It is also the case if the last task exited on its own under the current spec, and
+   * the restart policy does not always restart tasks.
    */
   private boolean isFilled(SlotKey slot) {
     List<Task> tasks = state.tasksIn(service.id(), slot);

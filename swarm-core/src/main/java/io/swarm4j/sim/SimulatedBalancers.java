@@ -114,8 +114,9 @@ final class SimulatedBalancers {
   }
 
   /**
-   * Updates which balancers can reach the leader, and starts or cancels their lease timers
-   * accordingly.
+   * Updates which load balancers can reach the leader. A balancer that has lost contact gets a
+   * timer, and stops serving clients after {@link #LEASE}. The timer is cancelled when the contact
+   * returns.
    */
   void review() {
     String from = source;

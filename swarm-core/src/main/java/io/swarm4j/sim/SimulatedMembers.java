@@ -142,8 +142,9 @@ final class SimulatedMembers {
   }
 
   /**
-   * Kills a cluster member's process. A member that is still creating or joining a swarm would be
-   * left with an empty disk, so it is not killed if that would cost the cluster its quorum.
+   * Kills a cluster member's process, unless that would cost the cluster its quorum permanently.
+   * This risk exists only for a member that is still creating or joining a swarm, because such a
+   * member restarts with an empty disk.
    */
   void kill(String name, boolean silently) {
     SimulatedMember member = named(name);

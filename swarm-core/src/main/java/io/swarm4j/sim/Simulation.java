@@ -202,8 +202,8 @@ public final class Simulation {
   }
 
   /**
-   * Requests that every paused or drained node becomes active. The scenario's own request for that
-   * may have been lost with a leader.
+   * Requests that every paused or drained node becomes active. The scenario may already have
+   * requested this, but that request may have been lost when a leader failed.
    */
   private static void activateNodes(SimulatedCluster cluster) {
     for (String machine : cluster.machines()) {

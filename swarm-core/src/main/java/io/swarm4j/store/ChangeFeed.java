@@ -261,8 +261,9 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   /**
-   * Discards all retained commits and reports a loss to every watcher, even to one that is up to
-   * date. Used when the following commits belong to a different state.
+   * Discards all retained commits, and calls {@link Listener#lost} for every watcher, even one that
+   * has seen all commits. Use this method when future commits do not continue the state that the
+   * watchers have seen.
    */
   void restartForAll(long revision) {
     synchronized (lock) {

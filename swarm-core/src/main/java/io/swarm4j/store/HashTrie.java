@@ -39,8 +39,9 @@ final class HashTrie {
    * hashCode()} that mixes the low bits into the high bits, so distinct hash codes stay distinct
    * and weak hash codes are spread out.
    *
-   * <p>Task ids use their locality value instead. Tasks that were created together then share trie
-   * paths, so a transaction that writes them copies each path only once.
+   * <p>For a task id, the hash is {@link TaskId#locality}, which has adjacent values for tasks that
+   * were created together. Such tasks then share trie paths, so a transaction that writes them
+   * copies each path only once.
    */
   static int hash(Object key) {
     if (key instanceof TaskId id) {

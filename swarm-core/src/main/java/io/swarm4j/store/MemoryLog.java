@@ -21,10 +21,12 @@ public final class MemoryLog implements Log {
   private static final int FULL_ENTRY = 4096;
 
   /**
-   * The number of tasks in the state for each change that a transaction may contain, so that the
-   * size limit of transactions grows with the state. A transaction copies a trie path for each
-   * object that it changes. In a large table, only a large transaction can share much of that
-   * copying between its changes.
+   * Scales the size limit of transactions with the state. A transaction may contain one change for
+   * this many tasks in the state, if that is more than the fixed limit.
+   *
+   * <p>Each change copies a path of the trie that stores the objects. Changes in the same
+   * transaction can share these copies, but in a large trie only a large transaction shares many of
+   * them.
    */
   private static final int TASKS_PER_CHANGE = 32;
 

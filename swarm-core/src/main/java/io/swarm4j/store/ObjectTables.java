@@ -114,8 +114,8 @@ final class ObjectTables {
   ObjectTables after(Change change) {
     StoredKind kind = StoredKind.of(change.id());
     StoreObject after = change.after();
-    // Updates the record table for every kind of change, because any object can have a record as
-    // its owner.
+    // Passes every change to the table of stored records, even a change of another kind of object.
+    // Any object can be owned by a stored record, and that table indexes the objects by owner.
     RecordTable newRecords = records.after(change);
     if (kind == StoredKind.TASK && newRecords == records) {
       return this;

@@ -46,8 +46,8 @@ abstract class StateReader implements State {
   }
 
   /**
-   * Returns the read set in which every getter records its query for conflict detection, or null if
-   * reads are not recorded.
+   * Returns the set in which the getters record their queries, or null if queries are not recorded.
+   * The recorded queries are used to detect conflicting changes at commit time.
    */
   abstract @Nullable ReadSet reads();
 

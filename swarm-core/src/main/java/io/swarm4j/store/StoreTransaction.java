@@ -214,14 +214,16 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   private Meta updated(Meta before) {
-    // Treats the initial cluster object, which has never been written, as a new object.
+    // Returns the metadata of a new object if the object has never been stored. This applies to the
+    // default cluster object with which an empty store starts.
     if (before.version() == 0) {
       return newMeta;
     }
     if (lastMeta == null
         || !lastMeta.createdAt().equals(before.createdAt())
         || !lastMeta.scope().equals(before.scope())) {
-      // Caches the new Meta, so that objects that were created together keep sharing one instance.
+      // Caches the new Meta to save memory. The next object with the same creation time and scope
+      // reuses the instance.
       lastMeta = new Meta(revision, before.createdAt(), now, before.scope());
     }
     return lastMeta;

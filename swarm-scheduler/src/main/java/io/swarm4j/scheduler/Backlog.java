@@ -326,8 +326,9 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Removes the task group that is being placed from its queue, after a placement attempt. If some
-   * of its tasks could not be placed, records why each node rejects them.
+   * Removes the first task group from the highest-priority queue, after the scheduler has tried to
+   * place the group's tasks. If some of these tasks are still waiting, records why each node
+   * rejects them.
    */
   void served() {
     WaitingTasks waiting = firstQueue().remove();

@@ -69,8 +69,8 @@ final class Checks {
   }
 
   /**
-   * Returns the exclusive upper bound of the check numbers, which identify the reasons for which a
-   * filter or scorer can reject a node.
+   * Returns the number of distinct reasons for which a filter or scorer can reject a node. The
+   * reasons are numbered from 0.
    */
   int count() {
     return firstScorer + extensions.scorers.size();

@@ -22,8 +22,11 @@ final class FailureLog {
   private int size;
 
   /**
-   * Records a failure on a node. The time {@code at} is in epoch milliseconds, and should not be
-   * earlier than in the previous call.
+   * Records that a task has failed on a node.
+   *
+   * @param slot the node's index in the {@link NodeTable}
+   * @param at the time of the failure in epoch milliseconds, which should not be earlier than in
+   *     the previous call
    */
   void add(int slot, long at) {
     if (size == times.length) {

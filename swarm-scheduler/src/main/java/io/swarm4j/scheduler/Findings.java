@@ -140,8 +140,8 @@ final class Findings {
   }
 
   /**
-   * Adds a reason for rejecting the current node. A cached reason is reused if there is one for the
-   * same filter and cause.
+   * Adds a reason for rejecting the node that is being examined. A cached reason is reused if there
+   * is one for the same filter and cause.
    *
    * @param cause distinguishes different reasons of the same filter
    */

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Enforces the quota of a scope before a task is assigned to a node, regardless of how the task was
  * created.
  *
- * <p>A task that does not fit gets the reason {@link Reason.Quota}, which removes it from the
- * scheduler's queues until this class clears the reason. Usage is recomputed from the state in each
- * scheduling round.
+ * <p>If a task would exceed the quota, this class writes {@link Reason.Quota} into the task's
+ * status. The scheduler does not queue the task until this class clears that reason. The scope's
+ * usage is recomputed from the state in each scheduling round.
  */
 final class QuotaGate {
   /**

@@ -149,8 +149,9 @@ final class ScopeUsage {
             "has no room for this task; scale down or remove other services, or have the quota"
                 + " raised");
       }
-      // Exempts a plain replacement from the limit below, so that a scope whose quota was lowered
-      // below its usage can still replace its tasks one at a time.
+      // Exempts a task from the limit of twice the quota if it only replaces a task that is at
+      // least as large, and no other task is stopping or being updated. A scope whose quota was
+      // lowered below its usage can then still replace its tasks one at a time.
       boolean isOnlyReplacement = !extra && growth == 0 && !isChanging;
       long more = beyond(account.inherited, task, amount);
       if (more > 0

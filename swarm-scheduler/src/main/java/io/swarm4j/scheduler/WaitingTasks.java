@@ -142,8 +142,8 @@ final class WaitingTasks {
   }
 
   /**
-   * Removes the first task from the queue without placing it. This does not change the number of
-   * waiting tasks, which {@link #left} updates separately.
+   * Removes the first task from the queue without assigning it to a node. The count of waiting
+   * tasks stays the same, because {@link #left} decrements it when a task stops waiting.
    */
   void skip() {
     ids[head++] = null;

@@ -34,8 +34,9 @@ final class ContainerEnds {
   private static final String REFUSED_BY_KERNEL = "exec format error";
 
   /**
-   * The maximum run time of a container whose executable the kernel rejected. If a container ran
-   * longer, an "exec format error" in its log must refer to some other program.
+   * The longest run time for which an "exec format error" in a container's log is attributed to the
+   * container's own executable. A container exits at once if the kernel rejects its executable.
+   * After a longer run, the message must refer to some other program.
    */
   private static final Duration AT_ONCE = Duration.ofSeconds(30);
 

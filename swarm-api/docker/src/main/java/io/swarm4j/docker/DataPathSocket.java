@@ -76,9 +76,10 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   }
 
   /**
-   * Sets the callbacks for received datagrams and for address changes.
+   * Sets the callbacks for received datagrams and for changes of this node's data path address.
    *
-   * @param onMove runs after new addresses have been passed to the data plane
+   * @param onMove runs after the node's new local and advertised addresses have been passed to the
+   *     data plane
    */
   void tell(Consumer<ByteBuffer> onReceive, Runnable onMove) {
     receiver = onReceive;

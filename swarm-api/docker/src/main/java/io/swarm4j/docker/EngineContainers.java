@@ -348,8 +348,9 @@ final class EngineContainers {
   }
 
   /**
-   * Returns the id of the standalone container that the given placeholder task represents. If
-   * several containers have the task's label, the oldest is returned, because the others are
+   * Returns the id of the standalone container that belongs to the given task. A standalone
+   * container is started directly on the engine, and a placeholder task represents it in the swarm.
+   * If several containers have the task's label, the oldest is returned, because the others are
    * copies.
    */
   Optional<String> findGuest(TaskId task) {

@@ -74,8 +74,8 @@ final class EngineFailures {
   }
 
   /**
-   * Returns whether the engine reported an internal error other than 501 (Not Implemented), which
-   * is permanent.
+   * Returns whether the engine reported an internal error that may be temporary. Status 501 (Not
+   * Implemented) does not count, because that error is permanent.
    */
   static boolean isPassing(Throwable failure) {
     return isEnginesOwn(failure) && ((DockerException) failure).getHttpStatus() != NOT_IMPLEMENTED;

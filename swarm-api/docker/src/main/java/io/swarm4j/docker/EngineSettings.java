@@ -46,8 +46,8 @@ record EngineSettings(
   }
 
   /**
-   * Returns whether the operator has configured a log driver or log options, instead of leaving the
-   * engine's default of unbounded log files.
+   * Returns whether the operator has configured a log driver or log options for the container
+   * engine. Without such a configuration, the engine writes log files of unbounded size.
    */
   boolean hasOwnLogging() {
     return options.hasLogOptions() || !logDriver.matches("|json-file|k8s-file");

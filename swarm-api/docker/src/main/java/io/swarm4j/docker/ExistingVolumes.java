@@ -76,9 +76,9 @@ final class ExistingVolumes {
     Map<String, String> has = Objects.requireNonNullElse(found.getOptions(), Map.of());
     Map<String, String> labels = Objects.requireNonNullElse(found.getLabels(), Map.of());
     Map<String, String> wanted = mount.driverOptions();
-    // Decides whether the volume's options must match the mount's. A mount without options accepts
-    // any options of a volume that an operator created, but not of a volume that the mount's own
-    // stack created.
+    // Decides whether the existing volume must have the same driver options as the mount. It must
+    // if the mount specifies options, or if the mount's own stack created the volume. Otherwise any
+    // options are accepted, as for a volume that an operator created.
     boolean complete =
         !wanted.isEmpty()
             || (labels.containsKey(STACK) && labels.get(STACK).equals(mount.labels().get(STACK)));

@@ -277,8 +277,9 @@ final class GuestContainer implements Container {
     }
     if (!added || kernel == null) {
       runtime.networking().adopted(task, pid, own);
-      // With the kernel data plane, the container is reached at the task's overlay addresses, even
-      // if it is also connected to other networks of the engine.
+      // Asks the engine for the container's address only if the kernel data plane is not in use.
+      // That data plane always reaches the container at its overlay addresses, even if the
+      // container is also connected to other networks of the engine.
       Ip now = kernel == null ? runtime.onEngine().address(found) : null;
       if (now != null) {
         address = now;

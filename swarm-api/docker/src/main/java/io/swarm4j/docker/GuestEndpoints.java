@@ -88,11 +88,12 @@ final class GuestEndpoints {
   }
 
   /**
-   * Returns the names of the container engine's networks to which a standalone container is
-   * connected on behalf of one placeholder task.
+   * Returns the names of the engine's networks to which a standalone container is connected for one
+   * task. The swarm represents such a container by one placeholder task for its initial networks,
+   * and by a further task for each network that is connected later.
    *
-   * @param added the task whose network was connected after the container's creation, or null for
-   *     the task with which the container was created
+   * @param added the task of a network that was connected later, or null for the task of the
+   *     initial networks
    */
   static Set<String> networks(InspectContainerResponse container, @Nullable TaskId added) {
     Map<String, Optional<TaskId>> places = places(container);

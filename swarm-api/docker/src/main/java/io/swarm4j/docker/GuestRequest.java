@@ -95,7 +95,8 @@ final class GuestRequest {
       // another container.
       options.remove(GuestServices.LABEL);
     }
-    // Removes the ids, because the container engine would use them to look up the network.
+    // Removes the network id and endpoint id that the client sent, because the container engine
+    // would otherwise use them to look up the network.
     config.remove(List.of("NetworkID", "EndpointID"));
     ObjectNode addresses = config.putObject("IPAMConfig");
     addresses.put("IPv4Address", endpoint.address().toString());

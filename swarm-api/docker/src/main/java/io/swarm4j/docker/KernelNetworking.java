@@ -198,9 +198,9 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   /**
-   * Restores the overlay bridges and refreshes the list of the engine's own subnets. This is called
-   * when the engine's networks, and with them its firewall rules, may have changed. This method
-   * blocks.
+   * Repairs the overlay bridges and their firewall rules, and lists the container engine's own
+   * subnets again. Call this method when the engine's networks may have changed, because the engine
+   * also changes firewall rules then. This method blocks.
    */
   void networksChanged() {
     Callbacks.thenAccept(node, KernelNode::restoreBridges);

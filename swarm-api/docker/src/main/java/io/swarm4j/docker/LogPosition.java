@@ -28,8 +28,8 @@ final class LogPosition {
   private @Nullable Instant first;
 
   /**
-   * Whether the log is being read again and has not yet reached the point at which the first read
-   * started.
+   * Whether the log has been reopened after a reconnect and is still delivering lines older than
+   * {@code first}. Such lines precede the part of the log that was requested, and are skipped.
    */
   private boolean beforeFirst;
 

@@ -78,9 +78,9 @@ final class TaskFiles {
   }
 
   /**
-   * Marks the directory of the task files as owned by this process. If the process is killed, the
-   * directory is kept for the node's next run, but only as long as the container engine's data
-   * directory exists.
+   * Records that this process owns the directory of the task files, so that the directory can be
+   * cleaned up if the process is killed. The cleanup spares the directory as long as the container
+   * engine's data directory exists, so that the restarted node can use the files.
    */
   private synchronized void claim() {
     if (!claimed && containers != null) {

@@ -247,8 +247,9 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
 
     /**
-     * Handles a user who completes or cancels this stage. The API call is marked as abandoned
-     * before any dependent stage runs, and {@code outcome} then applies the user's result.
+     * Completes or cancels this stage on behalf of user code. First marks the API call that
+     * returned the stage as abandoned, so that this happens before any dependent stage runs. Then
+     * calls {@code outcome}, which performs the completion or cancellation.
      */
     private boolean endedByUser(BooleanSupplier outcome) {
       givenUp = true;

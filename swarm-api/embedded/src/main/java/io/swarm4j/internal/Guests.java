@@ -44,9 +44,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Guests {
   /**
-   * The command that connects a container to the network of the placeholder task. The command takes
-   * the container as its argument, reads the connection settings from its input, and writes the
-   * engine's {@code status} and {@code message} as JSON.
+   * The command that connects a standalone container to an overlay network. It is executed in the
+   * placeholder task that represents the container on that network. The command takes the container
+   * as its argument, reads the connection settings from its input, and writes the engine's {@code
+   * status} and {@code message} as JSON.
    */
   public static final String CONNECT = "connect";
 

@@ -64,9 +64,9 @@ final class ScopedAccess {
     }
 
     /**
-     * Returns the scope's part of the newest local state. Unlike {@link #view}, this method does
-     * not throw after the scope has been removed, so that waits and streams can observe the removal
-     * of its objects.
+     * Returns this scope's objects from the newest state that this process has. Unlike {@link
+     * #view}, this method does not throw after the scope has been removed. Callers that wait for
+     * changes or stream them can therefore see the scope's objects disappear.
      */
     @Override
     public View known() {

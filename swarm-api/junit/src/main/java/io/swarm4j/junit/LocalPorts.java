@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
  */
 final class LocalPorts implements AutoCloseable {
   /**
-   * The environment variable that gives a task the pairs {@code FIXED=FREE} of each fixed published
-   * port and the free port that replaces it. Servers that advertise their published port need this.
+   * The environment variable that tells a task which free ports have replaced its fixed published
+   * ports. Its value is a space-separated list of {@code FIXED=FREE} pairs. Servers that advertise
+   * their published port need this.
    */
   private static final String MOVED_PORTS = "SWARM_MOVED_PORTS";
 
@@ -43,8 +44,9 @@ final class LocalPorts implements AutoCloseable {
   }
 
   /**
-   * Returns a copy of the stack in which each service port that the test refers to is published at
-   * a known port of localhost.
+   * Returns a copy of the stack that publishes on localhost every service port that a placeholder
+   * in the test's properties refers to. The port numbers are chosen in advance, so that they can be
+   * filled into the properties.
    */
   StackFile publish(StackFile file) {
     List<ServicePort> needed =

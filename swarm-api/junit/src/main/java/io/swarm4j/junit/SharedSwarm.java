@@ -35,7 +35,10 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
     this.swarm = RealSwarm.start(test, context, members(context.getRequiredTestClass()));
   }
 
-  /** Returns a key that is equal for all classes that share one swarm for the whole test run. */
+  /**
+   * Returns the key that identifies the shared swarm of a test class. Test classes with equal keys
+   * use the same swarm for the whole test run.
+   */
   static Object key(SwarmTest test, Class<?> testClass) {
     return List.of(test, StackFile.files(test, testClass));
   }

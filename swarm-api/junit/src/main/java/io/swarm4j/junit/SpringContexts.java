@@ -27,8 +27,9 @@ final class SpringContexts implements ContextCustomizerFactory {
       if (test != null && test.shared()) {
         return new OfSwarm(SharedSwarm.key(test, type));
       } else if (test != null) {
-        // Gives the class its own Spring context only if it sets properties. Otherwise the
-        // addresses are fixed, so a cached context can connect to the new swarm.
+        // Gives the test class its own Spring context only if its annotation sets properties.
+        // Without properties, the application uses fixed addresses, so a cached context can connect
+        // to the new swarm.
         return test.properties().length == 0 ? null : new OfSwarm(type);
       }
     }

@@ -197,7 +197,7 @@ public @interface SwarmTest {
   String[] properties() default {};
 
   /**
-   * Whether the swarm of a class also serves all other classes with an equal annotation, until the
+   * Whether all test classes with an equal annotation use one swarm, which keeps running until the
    * test run ends. This lets the classes share a cached Spring context. Put the annotation on a
    * base class or on an annotation of your own, so that it is written once.
    *

@@ -198,9 +198,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   /**
-   * Checks whether the stored state belongs to the configured list of members. State that was
-   * formed with other members could be a second swarm, so the node does not resume it before it has
-   * contacted the listed members.
+   * Checks whether the swarm on this node's disk was formed by the members that are configured now.
+   * A swarm that was formed by other members may differ from the swarm that the configured members
+   * run. The node therefore contacts those members before it resumes such a swarm.
    */
   private boolean isOfThisList(Memory memory) {
     return file.hasList(members)

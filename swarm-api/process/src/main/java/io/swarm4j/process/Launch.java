@@ -175,9 +175,9 @@ final class Launch {
   }
 
   /**
-   * Creates the translator for the mounted scripts and configuration files that a command refers
-   * to. Placeholders such as <code>${port}</code> are not expanded in these files, because in a
-   * script that syntax is a shell variable.
+   * Creates the object that rewrites container paths and host names in copies of the task's mounted
+   * scripts and configuration files. Placeholders such as <code>${port}</code> are not expanded in
+   * these files, because in a script that syntax is a shell variable.
    */
   private MountedTexts mountedTexts(boolean beside) {
     return new MountedTexts(

@@ -57,8 +57,9 @@ final class MountedTexts {
   }
 
   /**
-   * Returns the command argument with the path of each mounted {@code .sh} or {@code .conf} file
-   * replaced by the path of its translated copy. A file that needs no translation keeps its path.
+   * Replaces the paths of mounted {@code .sh} and {@code .conf} files in a command argument with
+   * the paths of rewritten copies. The copies use host names and paths that are valid on this
+   * machine. A file that needs no rewriting keeps its path.
    */
   synchronized String withCopies(String word) {
     return PATH.matcher(word).replaceAll(path -> Matcher.quoteReplacement(copyOf(path.group())));

@@ -35,7 +35,8 @@ final class SideProcess {
   private final BlockingWork work;
 
   /**
-   * Creates a runner for the auxiliary commands of one task.
+   * Creates a runner for the commands that run beside a task's main process, such as health checks
+   * and {@code exec}.
    *
    * @param leader the task's main process
    */

@@ -172,9 +172,11 @@ final class TaskThreads {
   }
 
   /**
-   * Returns the CPU time that the task's threads have used, in nanoseconds. The JVM discards the
-   * CPU time of a thread when it ends, so an ended thread that was not started through {@link
-   * #spawn} counts with its value from the previous call.
+   * Returns the CPU time that the task's threads have used, in nanoseconds.
+   *
+   * <p>The JVM discards the CPU time of a thread when the thread ends. An ended thread is therefore
+   * counted with the time that the previous call measured, unless the thread was started through
+   * {@link #spawn}.
    */
   synchronized long cpuNanos() {
     Map<Long, Long> before = new HashMap<>(measured);

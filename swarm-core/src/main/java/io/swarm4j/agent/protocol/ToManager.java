@@ -110,11 +110,12 @@ public sealed interface ToManager {
   /**
    * Keeps a node's session alive. The leader's answer renews the node's lease.
    *
-   * @param sent the send time on the node's monotonic clock, which the answer echoes and which has
-   *     no meaning on other nodes. It is null from older nodes in a swarm without a failover time
+   * @param sent the send time on the node's monotonic clock. The leader echoes the value, which has
+   *     no meaning on other nodes. Nodes of older versions send null if the swarm has no failover
+   *     time
    * @param closing whether the node is shutting down and accepts no new tasks
    * @param clock the node's wall-clock time, or null from nodes of older versions
-   * @param deleted the volume deletion orders that the node has carried out
+   * @param deleted the requested volume deletions that the node has completed
    */
   record Heartbeat(
       long session,

@@ -239,8 +239,9 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Checks whether a request that wrote a single object is still valid on the current state,
-   * although user-specified data has changed since the request ran.
+   * Revalidates a write that a follower computed before users made further changes, such as
+   * updating a spec. Returns true if the write is still valid in the current state. Only a write of
+   * a single object can pass this check.
    */
   private boolean isReadmitted(Transaction tx, Write request) {
     List<StoreObject> puts =

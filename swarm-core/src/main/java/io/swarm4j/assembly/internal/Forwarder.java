@@ -159,8 +159,8 @@ public final class Forwarder implements AutoCloseable {
     private boolean current;
 
     /**
-     * Whether this manager has caught up with the state that the leader had when it refused one of
-     * this request's writes.
+     * Whether the leader has rejected a write of this request. After a rejection, this manager
+     * catches up with the leader's state before it runs the request again.
      */
     private boolean caughtUpWithRefusal;
 

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 public interface SimulatedPlatform extends AutoCloseable {
 
   /**
-   * Starts simulated applications that use records and transactions, and checks their invariants. A
-   * simulation that supports transactions implements this interface, because the core module cannot
-   * depend on transactions.
+   * Starts simulated applications that store their own data in the swarm through transactions, and
+   * checks their invariants. The core module cannot depend on the transaction API, so a simulation
+   * that has that API provides the implementation.
    */
   interface Factory {
     SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder, ReadBarrier reads);

@@ -290,8 +290,8 @@ public final class Formation {
   private void ask(String address, Peer peer) {
     Standing last = peer.answer;
     if (last != null && last.instance() == member.standing().instance()) {
-      // Skips the request, because this address is that of the local member, whose status is always
-      // current.
+      // Does not poll this address for its status, because it belongs to the local member. The
+      // local status is always current, so it counts as fully confirmed.
       peer.deadEnds = CONFIRMATIONS;
     } else if (!peer.asking) {
       peer.asking = true;

@@ -53,7 +53,10 @@ public record Standing(
     return phase == Phase.FORMING || phase == Phase.FORMED;
   }
 
-  /** Returns a copy of this status that tells the requesting member that it has been replaced. */
+  /**
+   * Returns a copy of this status with {@code hasReplacedAsker} set. The copy tells the member that
+   * requested the status that it no longer belongs to the swarm.
+   */
   public Standing replacingAsker() {
     return new Standing(instance, members, phase, swarm, activity, true);
   }

@@ -51,9 +51,11 @@ record Survey(
   }
 
   /**
-   * Returns the address of the leader that a member with an empty disk should join, or null if
-   * there is no leader or there are leaders of several swarms. A swarm that is still forming is
-   * considered only if all members have responded and none of them belongs to a formed swarm.
+   * Returns the address of the leader that a member with an empty disk should join. Returns null if
+   * there is no leader, or if there are leaders of several swarms.
+   *
+   * <p>A swarm whose initial formation has finished is preferred. An unfinished swarm is considered
+   * only if all members have responded and none of them belongs to a finished swarm.
    */
   @Nullable String leaderToJoin() {
     boolean formed = first(each -> each.phase() == Phase.FORMED) != null;

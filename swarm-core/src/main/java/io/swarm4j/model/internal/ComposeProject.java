@@ -21,7 +21,7 @@ public final class ComposeProject {
    */
   public static final String LABEL = "io.swarm4j.compose";
 
-  /** The label value for a service whose compose file specifies a restart policy. */
+  /** The value of {@link #LABEL} for a service whose compose file specifies a restart policy. */
   public static final String RESTART_GIVEN = "restart-given";
 
   /**

@@ -3,8 +3,8 @@ package io.swarm4j.model.internal;
 import io.swarm4j.model.ServiceSpec;
 
 /**
- * Defines the labels of the services that run an application's singletons, shards and jobs
- * (declared workers). Nodes declare these services in code instead of creating them through the
+ * Defines the labels of the services that run declared workers. A declared worker is a singleton, a
+ * set of shards or a job that an application registers in code instead of creating it through the
  * API.
  */
 public final class WorkerLabels {

@@ -68,13 +68,13 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
      */
     CREATE,
     /**
-     * Writes the value, and is rejected if the register (the object under test) does not exist. If
-     * the register consists of two objects, only the low bit of the value is written.
+     * Writes the value to the object under test. The call is rejected if the object does not exist.
+     * If the test spreads the value over two objects, only the low bit is written.
      */
     SET,
     /**
-     * Adds one to the value, modulo {@link Operation#VALUES}, which reveals a call that takes
-     * effect twice. The call is rejected if the register (the object under test) does not exist.
+     * Adds one to the value of the object under test, modulo {@link Operation#VALUES}. This reveals
+     * a call that takes effect twice. The call is rejected if the object does not exist.
      */
     INCREMENT,
     COMPARE_AND_SET,

@@ -79,8 +79,8 @@ record Register(int value, long version, boolean writtenSince) {
   private boolean mayRefuse(Operation call) {
     return switch (call.type()) {
       case READ, PUT -> false;
-      // Creating a scope may always be rejected, because the name of a removed scope stays in use
-      // for a while.
+      // Accepts a rejected creation if the object exists. For a scope, a rejection is always
+      // acceptable, because the name of a removed scope stays in use for a while.
       case CREATE -> value != ABSENT || call.kind() == Kind.SCOPE;
       case SET, INCREMENT, REMOVE -> value == ABSENT;
       // May be rejected for any object other than a record, because the orchestrator itself writes

@@ -36,7 +36,10 @@ public final class Workload {
   private final Chance chance;
   private final Map<Long, Call> calls = new LinkedHashMap<>();
 
-  /** The last value and version that each client saw for each register. */
+  /**
+   * The value and version that each client last saw for each swarm object that the test reads and
+   * writes.
+   */
   private final Map<String, Result> seen = new HashMap<>();
 
   private Kind kind;

@@ -138,8 +138,8 @@ public final class DurableLog implements Log {
    */
   public static void move(Path directory, Path target) {
     try (Stream<Path> files = Files.list(directory)) {
-      // Rejects a log whose file names have non-ASCII digits. Such a log was never read, so its
-      // state has not been carried over to another log.
+      // Refuses to move log files whose names have non-ASCII digits. Earlier versions did not find
+      // such files again, so the files hold a swarm whose state was never copied into another log.
       if (LocalizedNames.areIn(directory)) {
         throw new CorruptDataException(
             directory

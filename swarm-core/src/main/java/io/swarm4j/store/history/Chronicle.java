@@ -82,8 +82,8 @@ public final class Chronicle {
 
   // The commits that are already encoded compactly, oldest first.
   private final List<PackedSteps> packed;
-  // The completed batches of commits that are not yet encoded compactly. They are newer than the
-  // packed commits.
+  // The full batches of commits that still await compact encoding. These commits are newer than
+  // those in the field packed.
   private final List<FullBatch> batches;
   private final @Nullable Recent recent; // The newest commits; still being filled.
   private final long since;

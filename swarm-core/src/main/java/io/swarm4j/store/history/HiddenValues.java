@@ -106,9 +106,10 @@ final class HiddenValues {
   }
 
   /**
-   * Replaces each placeholder that means "same hidden value as in the next spec version" with the
-   * value from that version, so that unchanged values compare as equal again. The specs must be
-   * ordered newest first.
+   * Makes the hidden values of different spec versions comparable. The stored history replaces an
+   * unchanged sensitive value with the marker {@link #SAME}. This method replaces each marker with
+   * the value from the next newer version, so that unchanged values are equal again. The specs must
+   * be ordered newest first.
    */
   static List<SpecRevision> reveal(List<SpecRevision> specs) {
     List<SpecRevision> revealed = new ArrayList<>();

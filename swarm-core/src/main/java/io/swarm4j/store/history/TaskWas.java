@@ -105,7 +105,8 @@ record TaskWas(
   }
 
   /**
-   * Reconstructs the task as it was before the update.
+   * Returns a copy of {@code task} with the earlier values that this record holds, which undoes one
+   * update of the task.
    *
    * @param at the timestamp of the previous status, or null if the status did not change
    * @param predecessor the task that this task was waiting for, or null if there was none

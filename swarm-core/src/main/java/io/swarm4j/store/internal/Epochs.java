@@ -91,9 +91,9 @@ public final class Epochs {
   }
 
   /**
-   * Returns whether the task is meant to run but has not started yet. After a restore, such a task
-   * needs a new fencing token, because the lost changes may have contained replacements with higher
-   * tokens.
+   * Returns whether the task is meant to run but has not started yet. After a restore from a
+   * backup, such a task needs a new fencing token. Tasks with higher tokens may have replaced it
+   * after the backup was taken.
    */
   private static boolean mayStillStart(Task task) {
     return task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING);

@@ -251,8 +251,9 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * Records the swarm's time as reported by the leader, and adopts it unless this manager is itself
-   * collecting readings as the leader.
+   * Synchronizes this clock with the swarm's time as the leader has reported it. If this manager is
+   * itself the leader and computes that time from the managers' clocks, the reported time is only
+   * stored.
    */
   public synchronized void follow(Instant reading) {
     RemoteClock told = read(leader, reading);

@@ -46,8 +46,8 @@ public final class PendingDeletions {
   }
 
   /**
-   * Returns the node that must delete the volume data that the given record describes, or null if
-   * the record does not describe a pending deletion.
+   * Returns the node that must delete a volume's data. Each pending deletion is kept in the store
+   * as a record. Returns null if the given record is of another kind.
    */
   public static @Nullable NodeId node(StoredRecord record) {
     return record.kind().startsWith(KIND)

@@ -142,8 +142,8 @@ final class ServiceBook {
   }
 
   private @Nullable Shortage tryAllocate(Transaction tx, Service service, Set<PortKey> spoken) {
-    // Uses the service's stable spec, because an update that is still waiting for promotion must
-    // not change ports or addresses.
+    // Uses the previous spec while an update waits for jobs, canaries or approval. Ports and
+    // addresses must not change until that update is promoted.
     ServiceSpec spec = service.stable().spec();
     State scope = tx.in(service.scope());
     Wishes wishes = Wishes.ofService(scope, spec, networks.ingress());

@@ -99,8 +99,8 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Leases a loopback block for a swarm. A new swarm gets any free block, and a restarted swarm
-   * gets the block that contains its addresses.
+   * Reserves a /16 block of loopback addresses for a swarm. A new swarm gets any free block. A
+   * restarted swarm gets the block that contains its stored addresses.
    *
    * @param ingress the ingress network of a restarted swarm; null for a new swarm
    * @throws ConflictException if another swarm is using the block of the restarted swarm

@@ -28,9 +28,11 @@ final class BackendState {
   }
 
   /**
-   * Returns whether a newly added backend may take this connection during its slow start, which
-   * ramps up its traffic. The probability rises linearly with the backend's age, and reaches 1
-   * after {@code slowStart} nanoseconds.
+   * Returns whether this backend may take the next connection during its slow start. Slow start
+   * ramps up the traffic to a newly added backend. The probability of true rises linearly with the
+   * backend's age, and reaches 1 after {@code slowStart} nanoseconds.
+   *
+   * @param turn a number that is hashed to make the pseudo-random decision
    */
   boolean isDue(long now, long slowStart, int turn) {
     long age = now - since;

@@ -333,8 +333,8 @@ final class ProxySession {
   }
 
   /**
-   * Closes the session if the given backend serves it, or tries another backend if the session is
-   * still connecting.
+   * Disconnects this session from the given backend, if the session uses that backend. A session
+   * that is still connecting tries another backend. An established session is closed.
    *
    * <p>Data that the backend has already sent is forwarded first, because it may be a final
    * response. The client then sees a normal end of stream if the backend sent one, and a reset

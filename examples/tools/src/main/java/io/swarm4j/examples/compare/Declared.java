@@ -38,8 +38,9 @@ final class Declared {
     }
     String name = field.kind() + " " + field.path();
     if (name.startsWith("service UpdateStatus.")) {
-      // Accepts an update status that only Docker reports. This cannot hide tasks that Swarm4J
-      // failed to replace, because those would differ in their specs and containers.
+      // Tolerates the case that Docker reports an update status and Swarm4J reports none. The
+      // comparison would still notice if Swarm4J had failed to replace tasks, because their specs
+      // and containers would differ.
       return ours.isEmpty() && dockers.matches("(update )?completed|updating|update in progress");
     }
     if (name.equals("network IPAM.Config")) {

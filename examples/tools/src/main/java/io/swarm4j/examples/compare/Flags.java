@@ -56,8 +56,8 @@ final class Flags {
           "--no-healthcheck");
 
   /**
-   * Options that could keep a container from running. They are used only for services whose tasks
-   * are never scheduled.
+   * The docker CLI options that could keep a container from running. The comparison uses them only
+   * for services whose tasks are never scheduled.
    */
   static final List<String> ANY =
       List.of(

@@ -105,8 +105,8 @@ final class FencedResource {
   }
 
   /**
-   * Returns whether the singleton and every shard have a current lease holder that satisfies the
-   * predicate.
+   * Returns whether every part of the test application's work has a current lease holder that
+   * satisfies the predicate. The parts are one singleton task and a fixed number of shards.
    */
   boolean allHeld(Predicate<Holder> fits) {
     return holders().values().stream().filter(fits).count() == MemberProgram.SHARDS + 1;
@@ -124,8 +124,8 @@ final class FencedResource {
   }
 
   /**
-   * Returns whether the singleton or shard named {@code part} has had a lease holder with a higher
-   * fencing token than {@code from}, on any member.
+   * Returns whether any member has written to {@code part} with a higher fencing token than {@code
+   * from}. The argument {@code part} names the test application's singleton or one of its shards.
    */
   synchronized boolean hasSuccessor(String part, Holder from) {
     return holdersOf(part).higherKey(from.token()) != null;

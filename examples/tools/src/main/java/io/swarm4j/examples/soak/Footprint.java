@@ -25,8 +25,9 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
   private static final long MEGABYTE = 1 << 20;
 
   /**
-   * The tolerated increase in each resource, which is not reported as a leak. A new swarm fills its
-   * change history for watchers with up to 64 MB, and its log grows until the next snapshot.
+   * The growth of each resource that is tolerated before a leak is reported. Some growth is normal
+   * in a new swarm. It retains up to 64 MB of recent changes for watchers, and its log grows until
+   * the next snapshot.
    */
   private static final Footprint PLAY = new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE);
 

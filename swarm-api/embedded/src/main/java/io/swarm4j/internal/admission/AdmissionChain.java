@@ -368,8 +368,10 @@ public final class AdmissionChain implements AutoCloseable {
     }
 
     /**
-     * Runs the request in a transaction. If all admission hooks are built in rather than user code,
-     * they are called synchronously within this transaction, so that requests keep their order.
+     * Runs the request in a transaction, subject to the admission hooks. If all hooks are built in,
+     * they are called synchronously within the transaction, so that requests keep their order. If
+     * any hook is user code and still has to review the request, this method throws {@link
+     * AdmissionRun.Pending} instead.
      */
     private T in(Transaction tx, boolean specsOnly) {
       StoreTransaction whole = AdmissionRun.whole(tx);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the context that rules receive in addition to the value
  */
 final class FieldRules<C> {
-  /** The spec types whose fields are checked against the allow-list rules. */
+  /** The spec types to which this allow-list of fields applies. */
   static final List<Class<?>> SPECS =
       List.of(
           ServiceSpec.class, NetworkSpec.class, SecretSpec.class, ConfigSpec.class, ExecSpec.class);

@@ -106,8 +106,9 @@ record Proposal(
   }
 
   /**
-   * Returns whether an admission hook is allowed to replace the requested spec with {@code
-   * changed}.
+   * Returns whether an admission hook may replace the requested spec with {@code changed}. A hook
+   * may not rename a service or network, change an existing network, or change the user who runs a
+   * command. In a secret or config, it may change only the labels.
    */
   boolean mayBecome(Object changed) {
     if (after instanceof ServiceSpec && changed instanceof ServiceSpec service) {

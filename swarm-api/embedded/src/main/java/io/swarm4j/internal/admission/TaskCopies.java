@@ -42,7 +42,10 @@ final class TaskCopies {
   private static final int PAGE = 4096;
 
   /**
-   * The spec version and the versions of secrets and configs that determine the files of a task.
+   * Identifies the contents of a task's files.
+   *
+   * @param specVersion the version of the service spec that the task runs
+   * @param inPlace the versions of the secrets and configs that the task has
    */
   private record Content(long specVersion, List<PayloadVersion> inPlace) {}
 

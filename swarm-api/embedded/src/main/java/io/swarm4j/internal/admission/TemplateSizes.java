@@ -64,8 +64,9 @@ final class TemplateSizes {
   private static final int FACT_OF_NODE = 255;
 
   /**
-   * The extra bytes allowed for the {@code slice} function. A slice can cut a character at both
-   * ends, and each leftover byte can become a replacement character.
+   * The bytes that are added to the estimated result size of the template function {@code slice}. A
+   * slice can cut through a multi-byte character at both ends, and each leftover byte can become a
+   * longer replacement character.
    */
   private static final int CUT_CHARACTERS = 12;
 
@@ -275,8 +276,9 @@ final class TemplateSizes {
   }
 
   /**
-   * Records the size of a template variable that is declared or assigned. An assignment never
-   * lowers the size, because its branch may not be executed.
+   * Records the maximum size in bytes of a template variable's value, when the variable is declared
+   * or assigned. An assignment never lowers that size, because it may be in a branch that is not
+   * executed.
    */
   private void set(Action action, int index, long size) {
     String name = action.variables().get(index);

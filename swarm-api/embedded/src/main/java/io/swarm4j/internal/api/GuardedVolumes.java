@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Wraps the volumes of a node to reject the removal of a volume that a task uses. When a volume's
- * data is removed, the volume is also released in the swarm's state.
+ * Wraps the volumes of a node, and rejects the removal of a volume that a task uses. After a
+ * volume's data has been removed, the swarm also forgets that this node stores the volume.
  *
  * @param volumes the volumes of the node's runtime
  */

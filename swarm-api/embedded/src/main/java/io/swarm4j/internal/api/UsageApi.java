@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries the leader for the resource usage of scopes, services and tasks. The results are limited
- * to the scope (tenant) of the given API backend.
+ * Queries the leader for the resource usage of scopes, services and tasks. If {@code host} is
+ * confined to a tenant's scope, the results cover only that scope.
  */
 public record UsageApi(Host host) {
   private static final int LEVEL = 3;

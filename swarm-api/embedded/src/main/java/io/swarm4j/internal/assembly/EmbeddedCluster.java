@@ -558,8 +558,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Shuts the swarm down. The managers are closed before the tasks are stopped, so that the stored
-   * state still says that the tasks should run at the next start.
+   * Shuts the swarm down. The managers are closed before the tasks are stopped, so that they do not
+   * record the tasks as stopped. At the next start, the stored state therefore still says that the
+   * tasks should run.
    */
   private synchronized void end(Duration limit) {
     if (closed) {

@@ -277,8 +277,9 @@ public record Convergences(
   }
 
   /**
-   * Returns the first job that must complete before the service's pending update may proceed and
-   * that is unfinished or has failed. Returns null if there is none.
+   * Returns the job for which the service's update is waiting, or null if there is none. The update
+   * policy can name jobs that must complete before the update proceeds. The result is the first of
+   * these jobs that is unfinished or has failed.
    */
   private @Nullable Service awaitedJob(Service service) {
     Hold hold = service.hold();

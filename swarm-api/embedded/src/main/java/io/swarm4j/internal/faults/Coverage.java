@@ -121,9 +121,10 @@ final class Coverage {
           }
           for (Service service : view.services()) {
             if (isBalancedAt(service, destination)) {
-              // Traffic through the load balancer does pass through the fault injection relays, but
-              // they see the calling task as a node. So add only those backends for which the fault
-              // rules treat the task differently from a node.
+              // Adds the backends for which a fault would be missed. Traffic through the load
+              // balancer does pass the fault injection relays, but the relays attribute it to a
+              // node instead of the calling task. A fault is therefore missed only if its rule
+              // matches the task and does not match every node.
               peersOf(service.qualifiedName())
                   .filter(
                       backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))

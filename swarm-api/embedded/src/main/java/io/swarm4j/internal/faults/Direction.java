@@ -20,8 +20,8 @@ final class Direction {
   private static final int CAPACITY = 1 << 20;
 
   /**
-   * The number of bytes that each chunk counts in addition to its data, so that the number of tiny
-   * chunks is limited too.
+   * The number of bytes that each buffered chunk counts against the buffer's capacity in addition
+   * to its data. This keeps the buffer from holding a huge number of tiny chunks.
    */
   private static final int OVERHEAD = 64;
 

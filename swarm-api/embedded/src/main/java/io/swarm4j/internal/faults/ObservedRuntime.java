@@ -37,8 +37,8 @@ final class ObservedRuntime implements Runtime {
   }
 
   /**
-   * Runs {@code halt} to stop the agent, but keeps the runtime open so that the next agent can
-   * recover the tasks.
+   * Runs {@code halt} to stop the node's agent, but keeps the runtime and its tasks running. The
+   * agent can then recover the tasks when it is restarted.
    */
   void outlive(Runnable halt) {
     staysOpen = true;

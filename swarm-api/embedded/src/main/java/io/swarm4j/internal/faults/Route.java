@@ -28,8 +28,8 @@ record Route(
     /** The route leads directly to a task. */
     DIRECT,
     /**
-     * The route leads to a published port of a node. From there, the load balancer uses a second
-     * relay to reach a task.
+     * The route leads to a published port of a node. The load balancer forwards the connection from
+     * there to a task, through a second fault injection relay.
      */
     PUBLISHED,
     /**

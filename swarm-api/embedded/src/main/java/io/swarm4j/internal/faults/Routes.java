@@ -122,8 +122,9 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
   }
 
   /**
-   * Returns the node through which a client outside of the swarm has reached the given address of
-   * the load balancer.
+   * Returns the node at which an external client is considered to enter the swarm when it connects
+   * to the given load balancer address. If the address does not identify a node, the best node that
+   * no fault blocks is chosen.
    */
   private Peer entrance(InetAddress frontend) {
     View view = views.get();

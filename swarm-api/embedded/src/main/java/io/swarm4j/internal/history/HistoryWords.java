@@ -51,8 +51,8 @@ public final class HistoryWords {
   private final Map<Id, StoreObject> changed = new HashMap<>();
 
   /**
-   * Maps each task that the commit started without its volume data to a description of where that
-   * data remains.
+   * Maps tasks to a message such as "volume data stayed on node w1". It contains the tasks that
+   * this commit placed on a node other than the one that stores their volume.
    */
   private final Map<TaskId, String> leftBehind = new HashMap<>();
 

@@ -148,8 +148,9 @@ public final class ControllerCall {
             pins ->
                 tx -> {
                   if (!fence.getAsBoolean()) {
-                    // Discards the writes, because this manager may no longer commit them. The call
-                    // is retried after a pause until the loss of leadership has been detected.
+                    // Discards the controller's writes, because this manager may no longer be the
+                    // leader. The controller is called again after a pause, until the loss of
+                    // leadership has been detected.
                     return Optional.of(PAUSE);
                   }
                   StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);

@@ -25,8 +25,9 @@ final class ControllerFeedback {
   private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
   /**
-   * The maximum pause for a feedback loop that writes only records. The limit is low because such a
-   * loop starts no tasks, and may be legitimate work done in small steps.
+   * The maximum pause for a controller that keeps triggering itself, if it writes only stored
+   * records. The pause is short because such writes start no tasks, and may be legitimate work done
+   * in small steps.
    */
   private static final Duration MAX_PAUSE_FOR_RECORDS = Duration.ofSeconds(1);
 

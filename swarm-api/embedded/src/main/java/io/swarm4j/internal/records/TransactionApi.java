@@ -102,8 +102,9 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
           requireLive(tx, key.scope(), records.host().scopeId());
           StoredRecord present = tx.record(record.id());
           if (always || present == null || !present.value().equals(record.value())) {
-            // Does not record the reads of the limit check, because the leader repeats this check
-            // itself (see Readmission).
+            // Checks the limits on stored records, but leaves the data that the check reads out of
+            // conflict detection. The leader repeats this check on its newest state (see
+            // Readmission).
             ReadSet.unrecorded(tx, () -> RecordLimits.check(tx, record));
 
             tx.put(record);

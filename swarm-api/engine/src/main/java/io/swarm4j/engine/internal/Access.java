@@ -144,7 +144,8 @@ public record Access(
   }
 
   /**
-   * Returns the swarm of the given node, confined to one scope.
+   * Returns the {@link Swarm} API of the given node, restricted to one scope. For an operator, that
+   * is the default scope.
    *
    * @throws ApiException 503 if the node is locked, is not in a swarm, or is a worker without
    *     access to the swarm's state

@@ -22,7 +22,10 @@ final class ReadingNotes {
   private Set<String> unknown = Set.of();
   private boolean collecting;
 
-  /** Sets the field names that are treated as unknown for the rest of the request. */
+  /**
+   * Sets the names of JSON fields that the client's API version does not have. For the rest of the
+   * request, fields with these names are treated as unknown.
+   */
   void unknown(Set<String> names) {
     unknown = names;
   }

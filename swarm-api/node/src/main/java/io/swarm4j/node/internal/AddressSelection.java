@@ -83,8 +83,8 @@ public record AddressSelection(
             && !listen.host().equals(named.listener().host())
             && !new NodeAddresses(listen, null, null).listensAnywhere();
     if (listensElsewhere && now.advertise() == null && !link.isEmpty()) {
-      // Drops the saved advertise address, because other nodes would otherwise connect to a local
-      // address on which this node no longer listens.
+      // Drops the saved advertise address, because the node has been configured to listen on a
+      // different address. Other nodes would otherwise keep connecting to the old address.
       advertise = null;
     }
     String data = latest(now, NodeAddresses::dataAddress);

@@ -120,8 +120,8 @@ final class ManagerSupervisor {
       return;
     }
     try {
-      // Deletes any log from an earlier time as a manager, which ended with the node's removal from
-      // the Raft group.
+      // Deletes any Raft log that remains from an earlier period as a manager. That log is
+      // obsolete, because the node was removed from the Raft group at the end of that period.
       directory.clearLog();
       announceUntilHeard(node.enter(group));
       LOG.info("this node is a manager now");

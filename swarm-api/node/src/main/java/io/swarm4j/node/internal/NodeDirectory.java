@@ -305,8 +305,8 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * Checks that a manager which found no Raft group in its directory can safely fetch the log from
-   * other managers.
+   * Checks that this manager can safely fetch the Raft log from the other managers. This method is
+   * called when a restarting manager finds no Raft group in its data directory.
    *
    * @param wasAlone whether this manager was the only manager, so that no other copy of the log
    *     exists

@@ -126,8 +126,9 @@ public interface TaskExtension extends AutoCloseable {
   }
 
   /**
-   * Returns the task's output with the secret values from the image's definition redacted. These
-   * values are not in the service's spec, so only the extension knows them.
+   * Redacts secret values from the task's output. This method handles the secrets that are part of
+   * the image's definition. They do not appear in the service's spec, so only this extension knows
+   * them.
    */
   default String redact(String output) {
     return output;

@@ -326,8 +326,8 @@ final class TaskNetwork {
   }
 
   /**
-   * Returns the task address and port that correspond to the given UDP source port of the machine,
-   * or null if the port does not belong to a task.
+   * Identifies the task that sent a datagram from the given UDP port of the machine. Returns the
+   * task's address and port within the swarm, or null if no task uses that machine port.
    */
   @Nullable InetSocketAddress sender(int machinePort) {
     Ip relayed = relays == null ? null : relays.sender(machinePort);

@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * A folder that imitates the file system of a task's container. Each mount of the task is a
  * symbolic link at the path that it would have in the container.
  *
- * <p>Nested mounts are handled in two ways. If the outer mount is a writable volume, the link for
- * the inner mount is created in that volume. Any other outer mount is the user's folder and must
- * not be modified, so it is represented by a new folder with a link to each of its entries.
+ * <p>A mount's path can lie inside another mount. If the outer mount is a writable volume, the link
+ * for the inner mount is created in that volume. Any other outer mount is a folder of the user,
+ * which must not be modified. Such a mount is represented by a new folder that contains a link to
+ * each entry of the user's folder.
  *
- * <p>The folder can be left over from the task that this task replaces. This class is not
- * thread-safe, and its methods block.
+ * <p>The task's folder may already exist, because the previous task in the slot may have left it
+ * behind. This class is not thread-safe, and its methods block.
  */
 final class TaskRoot {
   private final Path folder;

@@ -91,9 +91,9 @@ final class ConnectedTasks {
   }
 
   /**
-   * Marks a task as ready, and releases the callers that wait for it. A task whose namespace is not
-   * accessible also counts as ready, because there is nothing to wait for. Must be called on the
-   * loop.
+   * Records that a task's network namespace is now set up to reach virtual addresses, and releases
+   * the callers that wait for this. The callers are also released if the namespace is not
+   * accessible, because there is nothing to wait for. Must be called on the loop.
    */
   void add(TaskId task, NetworkNamespace namespace) {
     connected.put(task, namespace.exists() ? namespace : NetworkNamespace.OWN);

@@ -25,7 +25,10 @@ record EncryptionTable(Set<String> networks, int port) {
    */
   private static final String VNI = "@th,96,24";
 
-  /** Returns the table for the encrypted overlay networks of a configuration. */
+  /**
+   * Returns the nftables table that enforces IPsec on the encrypted overlay networks of a
+   * configuration.
+   */
   static EncryptionTable of(KernelConfig config, int port) {
     return new EncryptionTable(
         config.overlays().stream()

@@ -195,7 +195,8 @@ record IsolationTable(Isolation isolation, int port) {
   }
 
   /**
-   * Returns the differences between the sets of this table and the sets that the host actually has.
+   * Compares the intended elements of this table's nftables sets with the elements that the host
+   * actually has, and returns the differences.
    */
   List<Difference> differences(NamespaceTools host) {
     List<Difference> found = new ArrayList<>();

@@ -72,8 +72,8 @@ public record KernelConfig(
   }
 
   /**
-   * Creates a configuration without named scopes, in which no program of the host connects to a
-   * container.
+   * Creates a configuration that isolates no tenants, and that lists no container ports for
+   * programs of the host to connect to.
    */
   public KernelConfig(
       long revision,

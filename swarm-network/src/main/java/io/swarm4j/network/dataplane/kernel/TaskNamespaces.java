@@ -207,8 +207,9 @@ final class TaskNamespaces {
   }
 
   /**
-   * Runs a change in a task's namespace, unless the namespace no longer exists. A task may exit at
-   * any time, so a failure is ignored if the namespace has disappeared in the meantime.
+   * Runs an action that configures a task's network namespace, unless the namespace no longer
+   * exists. A task may exit at any time, so a failure is ignored if the namespace has disappeared
+   * in the meantime.
    */
   static void unlessGone(NetworkNamespace namespace, Runnable change) {
     if (!namespace.exists()) {

@@ -57,9 +57,10 @@ public final class DiskWatch implements AutoCloseable {
     void stalled();
 
     /**
-     * Called when this leader's stalled disk is blocking the group, and leadership should be
-     * transferred to {@code successor}. The call is repeated for as long as this is the case.
-     * Stepping down is not enough, because the followers would elect the same member again.
+     * Called when this member is the leader and its disk has stalled, so that the Raft group cannot
+     * commit. Leadership should then be transferred to {@code successor}. The call is repeated for
+     * as long as the stall blocks the group. Merely stepping down is not enough, because the
+     * followers would elect the same member again.
      */
     void overtaken(String successor);
 

@@ -69,8 +69,8 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
    * Returns the request without the entries that this follower has already committed. If no entry
    * remains, the result is a heartbeat.
    *
-   * @param repeated receives the call id of each request that was turned into a heartbeat, mapped
-   *     to the follower's commit index
+   * @param repeated a map to which this method adds an entry if it turns the request into a
+   *     heartbeat. The key is the request's call id, and the value is the follower's commit index
    */
   private AppendEntriesRequestProto news(
       AppendEntriesRequestProto request, Map<Long, Long> repeated) {

@@ -52,8 +52,8 @@ public final class QuorumCheck {
   }
 
   /**
-   * Starts querying all members for their terms. Only messages that are sent after this call are
-   * used.
+   * Starts asking all Raft members for their current terms. The returned round uses only the
+   * answers to queries that are sent after this call.
    */
   public Round begin() {
     Round round = new Round();

@@ -32,8 +32,8 @@ final class Backlog {
   private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
 
   /**
-   * The size up to which a complete response does not count against the limit. Request bodies have
-   * the same threshold.
+   * The maximum size of a non-streamed response that is exempt from the limit on buffered bytes.
+   * Request bodies have the same threshold.
    */
   private static final int SMALL = 16 << 10;
 
@@ -124,8 +124,8 @@ final class Backlog {
     List.copyOf(behind).forEach(Connection::measure);
     measured = behind.size();
     List<Connection> cut = new ArrayList<>();
-    // Never closes the last connection with buffered bytes, so that a single response is never too
-    // large.
+    // Closes connections until the buffered bytes are within the limit, but spares the last
+    // connection. A single response may therefore be larger than the limit.
     while (total > limit && behind.size() > 1) {
       Connection worst = worst(now);
       warn(worst, now);

@@ -34,12 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key manager and trust manager for a TLS port that uses the swarm's certificate authority for
- * clients.
+ * Provides the server certificate and verifies client certificates for a TLS port, using the
+ * certificate authority that the swarm has for its clients.
  *
- * <p>Each manager signs its own server certificate in memory. The certificate is replaced after a
- * minute, because the machine's addresses may change. Every handshake fails on a worker, and until
- * the swarm has issued its first client certificate. This class is thread-safe.
+ * <p>Each manager node signs its own server certificate in memory. The certificate is replaced
+ * after a minute, because the machine's addresses may change. On a worker node, every handshake
+ * fails. Handshakes also fail until the swarm has issued its first client certificate. This class
+ * is thread-safe.
  */
 public final class IssuedTls extends X509ExtendedKeyManager implements X509TrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(IssuedTls.class);

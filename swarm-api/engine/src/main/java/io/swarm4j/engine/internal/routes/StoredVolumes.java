@@ -94,8 +94,9 @@ final class StoredVolumes {
 
   /**
    * Removes a volume from the swarm. A tenant's volume is deleted with its data, because a tenant
-   * has no other way to delete the data. A volume of the default scope, or of a scope created by
-   * version 0.3.0, keeps its data, and the swarm only forgets which node stores it.
+   * has no other way to delete the data. The data is kept if the volume belongs to the default
+   * scope or to a scope that Swarm4J 0.3.0 created. In that case the swarm only forgets which node
+   * stores the volume.
    */
   private CompletionStage<?> remove(SwarmVolumes volumes, Volume volume) {
     Scope scope = view.scopeNamed(volume.scope());

@@ -39,9 +39,10 @@ final class SwapFields {
   }
 
   /**
-   * Returns the updated spec, with the current swap settings preserved if the client's API version
-   * does not have them. The swap size is dropped if the update removes the memory limit, because
-   * swap is granted in addition to that limit.
+   * Returns the spec to store for a service update. A client whose API version predates the swap
+   * memory fields cannot send them, so their current values are copied into its spec. The swap size
+   * is dropped if the update removes the memory limit, because swap is granted in addition to that
+   * limit.
    */
   static ServiceSpec kept(Call call, ServiceSpec asked, ServiceSpec present) {
     if (call.version().hasAdditionsOf(SINCE)) {
@@ -58,8 +59,8 @@ final class SwapFields {
   }
 
   /**
-   * Returns a response with a serialized service, task or array of them, without the swap fields if
-   * the client's API version does not have them.
+   * Returns a response that contains the given JSON, which is a service, a task or an array of
+   * either. The fields for swap memory are removed if the client's API version predates them.
    */
   static Response answer(Call call, byte[] json) {
     return Response.of(200, "application/json", forClient(call, json));

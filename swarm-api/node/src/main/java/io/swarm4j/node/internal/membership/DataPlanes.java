@@ -64,8 +64,8 @@ public final class DataPlanes {
    * Checks that a joining node uses the same kind of data plane as the swarm, either kernel or user
    * space.
    *
-   * @param given the address that the swarm assigned to the node; only a swarm with the user-space
-   *     data plane assigns addresses, so it is empty otherwise
+   * @param given the address that the swarm assigned to the node. It is empty if the swarm uses the
+   *     kernel data plane, because only the user-space data plane assigns such addresses
    */
   public static void requireSame(NodeSettings settings, String given) {
     requireNoOther(settings, given);

@@ -125,9 +125,10 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
 
   private static Set<NetworkId> topicsOfService(Service service, State scope) {
     if (NetworkLookup.isRouter(service)) {
-      // Gives a router (a service that may reach the tasks of all scopes) the additional topic
-      // ROUTERS. When a service with published ports becomes a router, its topics therefore change,
-      // and its tasks are sent to the worker nodes again.
+      // Adds the topic ROUTERS for a router, which is a service that may reach the tasks of all
+      // scopes. A service with published ports already has the topic EVERYONE. The extra topic
+      // makes its topics change when it becomes a router, so that its tasks are sent to the worker
+      // nodes again.
       return Set.of(EVERYONE, ROUTERS);
     } else if (!service.endpoint().ports().isEmpty()) {
       return Set.of(EVERYONE);
@@ -163,9 +164,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   }
 
   /**
-   * Returns the indexes of the parts of an object that are withheld from the worker. These are a
-   * node's attachments to networks that the worker is not on, and the cluster's overlay keys if the
-   * worker is on no encrypted network.
+   * Returns the indexes of the list elements of an object that are not sent to the worker node. For
+   * a node object, these are its attachments to networks that the worker is not on. For the cluster
+   * object, these are all overlay encryption keys, unless the worker is on an encrypted network.
    */
   BitSet hidden(StoreObject object) {
     BitSet hidden = new BitSet();

@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One set of updates to the {@link NetworkStateTable}, with the messages that deliver it. Workers
- * that see the same changes share the same messages. This class is not thread-safe.
+ * Builds the messages that send one batch of network state updates to the worker nodes. The updates
+ * come from the {@link NetworkStateTable}. Workers that need the same updates share the same
+ * message objects. This class is not thread-safe.
  */
 final class Publication {
   private final NetworkStateTable table;

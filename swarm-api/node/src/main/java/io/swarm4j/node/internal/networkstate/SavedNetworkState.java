@@ -61,9 +61,9 @@ public final class SavedNetworkState implements AutoCloseable {
   static final Duration PERIOD = Duration.ofMillis(250);
 
   /**
-   * The interval at which to check whether the network state must be saved again while it does not
-   * change. The check is needed because the node may get a new private key, with which the file
-   * must be encrypted again.
+   * How often to check whether the file must be written again while the network state is unchanged.
+   * The file is encrypted with the node's private key, so it must be rewritten when the node gets a
+   * new key.
    */
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 

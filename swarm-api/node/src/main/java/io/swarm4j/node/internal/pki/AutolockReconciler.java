@@ -86,8 +86,9 @@ public final class AutolockReconciler {
   }
 
   /**
-   * Applies the state's unlock key to the files on disk, unless the key has already been applied or
-   * a change is in progress.
+   * Encrypts the manager's keys on disk with the swarm's current unlock key, or decrypts them if
+   * the swarm has no unlock key. Does nothing if the files already match that setting, if they are
+   * being rewritten, or if the manager is still replaying its log.
    */
   public void follow() {
     Payload wanted = manager.store().view().cluster().unlockKey();

@@ -145,10 +145,11 @@ public final class ClusterSecret {
   }
 
   /**
-   * Verifies the proofs that the other side has sent.
+   * Checks whether the peer knows one of this manager's cluster secrets. The peer proves that by
+   * sending an HMAC for each secret that it has.
    *
-   * @return this side's proof of the first secret that both sides share, or null if they share no
-   *     secret
+   * @return this manager's own proof for the first secret that both sides know, or null if they
+   *     share no secret
    */
   public @Nullable Payload verify(Side other, Session session, List<Payload> proofs) {
     for (SecretKeySpec key : keys) {

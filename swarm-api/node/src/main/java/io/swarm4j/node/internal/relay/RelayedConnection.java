@@ -44,8 +44,8 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     void request();
 
     /**
-     * Ends the call. If {@code broken} is true, the call is aborted like a reset socket; otherwise
-     * it is closed gracefully.
+     * Ends the gRPC call to the other machine. If {@code broken} is true, the call is aborted like
+     * a reset socket; otherwise it is closed gracefully.
      */
     void end(boolean broken);
   }

@@ -203,8 +203,8 @@ public final class LeaderCalls implements AutoCloseable {
     }
 
     /**
-     * Abandons the pending call to a manager and starts trying all managers again, unless the
-     * response arrives within the grace period.
+     * Gives the manager that is being called {@link #GRACE} to respond. If no response arrives in
+     * that time, abandons the call and starts trying all managers again.
      */
     void abandonSoon() {
       int present = tries;

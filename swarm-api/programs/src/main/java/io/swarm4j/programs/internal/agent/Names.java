@@ -16,9 +16,9 @@ public final class Names {
   private static final int MAX_LENGTH = 1024;
 
   static {
-    // Do not cache failed lookups unless the user has configured that. The security property must
-    // be set, because its default overrides the system property. The JDK reads it after the first
-    // lookup.
+    // Disables the caching of failed lookups, unless the user has set the system property for it.
+    // The setting goes into the security property, whose default value would override the system
+    // property. The JDK reads the security property only after the first lookup.
     Security.setProperty(
         "networkaddress.cache.negative.ttl",
         System.getProperty("sun.net.inetaddr.negative.ttl", "0"));

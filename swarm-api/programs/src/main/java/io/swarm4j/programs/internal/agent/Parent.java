@@ -12,11 +12,11 @@ import java.net.Socket;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * The Java agent's client for requests to the node's JVM, which started this program. Requests
- * block the calling thread.
+ * Sends requests from the Java agent in a program's JVM to the node's JVM, which started the
+ * program. Requests block the calling thread.
  *
- * <p>The connections are plain sockets, because using a channel during another channel's operation
- * would make that operation uninterruptible.
+ * <p>A request may be sent in the middle of the program's own operation on an NIO channel. Using a
+ * second channel there would make that operation uninterruptible, so this class uses plain sockets.
  */
 public final class Parent {
   /**

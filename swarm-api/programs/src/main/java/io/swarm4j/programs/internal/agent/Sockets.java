@@ -147,7 +147,8 @@ public final class Sockets {
           peer[0] = new InetSocketAddress(Addresses.literal(caller), peer[0].getPort());
         }
       } catch (IOException silent) {
-        // The connection is already accepted, so return it with its actual peer address.
+        // Keeps the untranslated peer address, because the node could not be asked which task is
+        // calling. The connection has already been accepted, so it must still be returned.
         return result;
       }
     }
