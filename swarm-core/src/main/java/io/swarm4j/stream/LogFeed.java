@@ -7,6 +7,7 @@ import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.agent.protocol.ToTask;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,26 @@ final class LogFeed {
    * The flow-control window, which limits how much of one task's log may be buffered at the
    * manager. The unit is that of {@link ToTask.Credit}.
    */
-  static final int CREDIT = 64 * 1024;
+  static final int MAX_CREDIT = 64 * 1024;
+
+  static final int MIN_CREDIT = 4 * 1024;
+
+  /**
+   * The heap of an open log without any line. The task may run on the manager's own node, where the
+   * log has a thread and a connection to the engine.
+   */
+  private static final int OPEN_BYTES = 32 * 1024;
+
+  /** The heap of a line beside its text: the record, its time and the header of its array. */
+  private static final int LINE_BYTES = 80;
 
   private static final NodeStreams.Stream NONE = part -> {};
 
   final LogEntry.Origin origin;
   final LogMerge<LogFeed>.Input input;
   private final boolean old;
+  private final int credit;
+  private final AtomicLong heapBytes;
   private NodeStreams.Stream stream = NONE;
   private boolean open;
   private boolean finished;
@@ -38,12 +52,20 @@ final class LogFeed {
   private int skip;
 
   /**
-   * Creates a feed that is not open yet, and adds it as an input to the merge.
+   * Of a log that was not opened yet.
    *
-   * @param old whether the task may have written lines before the subscription began. The query's
-   *     {@code tail} applies only to such tasks
+   * @param old whether there may be lines from before the reading; of others all are wanted
+   * @param credit how much of the log the node may send ahead of the reader
+   * @param heapBytes the total of the reading, to which this log adds the heap that it occupies
    */
-  LogFeed(LogEntry.Origin origin, LogMerge<LogFeed> merge, boolean old) {
+  LogFeed(
+      LogEntry.Origin origin,
+      LogMerge<LogFeed> merge,
+      boolean old,
+      int credit,
+      AtomicLong heapBytes) {
+    this.credit = credit;
+    this.heapBytes = heapBytes;
     this.origin = origin;
     this.old = old;
     this.input = merge.add(this);
@@ -54,14 +76,26 @@ final class LogFeed {
    * the last line received.
    */
   void open(NodeStreams streams, LogQuery query, Consumer<FromTask> receiver) {
-    open = true;
+    setOpen(true);
     skip = lastAt == null ? 0 : sameAsLast;
     stream =
         streams.open(
             origin.node(),
             new TaskRequest.ReadLogs(origin.task(), query.options(lastAt, old)),
-            CREDIT,
+            credit,
             receiver);
+  }
+
+  private void setOpen(boolean isOpen) {
+    if (open != isOpen) {
+      open = isOpen;
+      heapBytes.addAndGet(isOpen ? OPEN_BYTES : -OPEN_BYTES);
+    }
+  }
+
+  /** Counts a waiting line twice, because the sender, which may be in this JVM, queues as much. */
+  private static long heapOf(LogLine line) {
+    return 2L * (LINE_BYTES + line.bytes().length);
   }
 
   boolean isOpen() {
@@ -88,6 +122,7 @@ final class LogFeed {
   boolean lines(List<LogLine> lines, Instant now) {
     messages++;
     cuts = 0;
+    lines.forEach(line -> heapBytes.addAndGet(heapOf(line)));
     int from = 0;
     while (skip > 0 && from < lines.size() && lines.get(from).at().equals(lastAt)) {
       skip--;
@@ -115,8 +150,9 @@ final class LogFeed {
    * of the window has been consumed.
    */
   void taken(LogLine line) {
+    heapBytes.addAndGet(-heapOf(line));
     taken += FromTask.cost(line);
-    if (taken >= CREDIT / 2) {
+    if (taken >= credit / 2) {
       stream.send(new ToTask.Credit(taken));
       taken = 0;
     }
@@ -136,7 +172,7 @@ final class LogFeed {
    */
   void cutOff() {
     cuts++;
-    open = false;
+    setOpen(false);
     taken = 0;
     stream = NONE;
     input.catchUp();
@@ -147,7 +183,7 @@ final class LogFeed {
     if (open) {
       stream.send(new ToTask.Cancel());
     }
-    open = false;
+    setOpen(false);
     finished = true;
     stream = NONE;
     input.end();

@@ -12,6 +12,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * output. The subscription therefore continues without a log that has sent nothing within a
  * timeout. It reports the missing lines to the receiver, except in follow mode.
  */
-final class LogReading implements LogSubscription {
+final class LogReading implements LogSubscription, HeapUse {
   /**
    * How long to wait for a task's log that sends nothing, before that log is reported as missing.
    * This timeout does not apply in follow mode, in which the query keeps waiting for new lines.
@@ -61,7 +63,12 @@ final class LogReading implements LogSubscription {
    */
   static final Duration FIRST_WORD = Duration.ofSeconds(2);
 
+  /** The credit that the logs which exist at the start of a reading share. */
+  private static final int SHARED_CREDIT = 1 << 20;
+
   private final Loop loop;
+  private final AtomicLong heapBytes = new AtomicLong();
+  private int credit = LogFeed.MAX_CREDIT;
   private final NodeStreams streams;
   private final Supplier<View> views;
   private final LogSource source;
@@ -109,7 +116,12 @@ final class LogReading implements LogSubscription {
     }
     boolean old = !begun;
     begun = true;
-    for (Task task : source.tasks(view)) {
+    var tasks = source.tasks(view);
+    credit =
+        Math.max(
+            LogFeed.MIN_CREDIT,
+            Math.min(LogFeed.MAX_CREDIT, SHARED_CREDIT / Math.max(1, tasks.size())));
+    for (Task task : tasks) {
       consider(view, task, old);
     }
     if (query.follow() && query.until() != null) {
@@ -182,7 +194,7 @@ final class LogReading implements LogSubscription {
     }
     LogFeed feed = feeds.get(task.id());
     if (feed == null) {
-      feed = new LogFeed(origin(view, task, node), merge, old);
+      feed = new LogFeed(origin(view, task, node), merge, old, credit, heapBytes);
       feeds.put(task.id(), feed);
       open(feed);
     } else if (!feed.isOpen() && !feed.isFinished()) {
@@ -411,6 +423,11 @@ final class LogReading implements LogSubscription {
               wakeAt = null;
               pump();
             });
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes.get();
   }
 
   @Override

@@ -19,6 +19,9 @@ import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.Permission;
 import io.swarm4j.engine.internal.Product;
 import io.swarm4j.engine.internal.UnfitLibrary;
+import io.swarm4j.engine.internal.budget.BudgetedService;
+import io.swarm4j.engine.internal.budget.ClientBudget;
+import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.engine.internal.callers.Authenticator;
 import io.swarm4j.engine.internal.callers.Callers;
 import io.swarm4j.engine.internal.callers.Credential;
@@ -89,9 +92,15 @@ public final class EngineApi implements AutoCloseable {
     endpoint = new Endpoint(builder.seat, builder.strict, engine, false);
     withoutEngine = new Endpoint(builder.seat, builder.strict, null, true);
     authenticator = new Authenticator(builder.tokens, builder.certificates);
+    ClientBudget budget =
+        ClientBudget.ofThisProcess(builder.limits.connections(), builder.limits.heldBytes());
     callers =
         new Callers(
-            name, endpoint.access(), authenticator, request -> forOperator(request, withoutEngine));
+            name,
+            endpoint.access(),
+            authenticator,
+            budget,
+            request -> forOperator(request, withoutEngine));
     dashboard = new PerSwarm<>(builder.seat, swarm -> new Dashboard(Access.allScopes(swarm)));
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
     originGuard = new OriginGuard(Set.copyOf(builder.names));
@@ -103,7 +112,7 @@ public final class EngineApi implements AutoCloseable {
               time,
               listens,
               builder.limits,
-              this::answer,
+              new Requests(new ClientConnections(budget, time::nanoTime)),
               authenticator.guard(endpoint.outlet(originGuard)));
     } catch (RuntimeException | LinkageError failed) {
       closeSources();
@@ -147,19 +156,41 @@ public final class EngineApi implements AutoCloseable {
     return new Builder(seat);
   }
 
-  private CompletionStage<Response> answer(Request request) {
-    return CompletableFuture.completedFuture(request)
-        .thenCompose(this::admit)
-        .exceptionally(Errors::response)
-        .thenApply(this::withHeaders);
+  /** Receives the requests of the server. */
+  private final class Requests implements BudgetedService {
+    private final ClientConnections connections;
+
+    Requests(ClientConnections connections) {
+      this.connections = connections;
+    }
+
+    @Override
+    public ClientConnections connections() {
+      return connections;
+    }
+
+    @Override
+    public boolean isOperator(Request head) {
+      return authenticator.needsNoCredential(head);
+    }
+
+    @Override
+    public CompletionStage<Response> answer(
+        Request request, ClientConnections.Connection connection) {
+      return CompletableFuture.completedFuture(request)
+          .thenCompose(received -> admit(received, connection))
+          .exceptionally(Errors::response)
+          .thenApply(EngineApi.this::withHeaders);
+    }
   }
 
-  private CompletionStage<Response> admit(Request request) {
+  private CompletionStage<Response> admit(
+      Request request, ClientConnections.Connection connection) {
     originGuard.check(request);
     Credential credential = authenticator.credential(request);
     return credential == null
         ? forOperator(request, endpoint)
-        : callers.answer(request, credential);
+        : callers.answer(request, credential, connection);
   }
 
   private CompletionStage<Response> forOperator(Request request, Endpoint routes) {

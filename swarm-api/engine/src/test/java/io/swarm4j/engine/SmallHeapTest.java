@@ -137,10 +137,32 @@ class SmallHeapTest {
     assertThat(manager.ask("remove")).isEqualTo("removed");
   }
 
-  /**
-   * Returns the status of a response, or 503 if the manager was full or closed the connection
-   * during the upload.
-   */
+  @Test
+  void unreadLogsIdleConnectionsAndACrashLoopLeaveRoomForAQuietTenant() throws IOException {
+    Manager manager = new Manager(root.toString());
+    manager.ask("create");
+    assertThat(manager.create("t0", "chatty", "chatty", 30, 10).join().statusCode()).isEqualTo(201);
+    String loop =
+        """
+      {"Name": "loop", "TaskTemplate": {"ContainerSpec": {"Image": "brief"},
+       "RestartPolicy": {"Delay": 1000000, "MaxAttempts": 1000000}}}""";
+    assertThat(manager.send("t1", "/services/create", loop).join().statusCode()).isEqualTo(201);
+
+    int idle = 0;
+    while (idle < 1000 && manager.open("t2", "/_ping")) {
+      idle++;
+    }
+    for (int i = 0; i < 60; i++) {
+      manager.open("t0", "/services/chatty/logs?stdout=1&follow=1");
+    }
+
+    assertThat(idle).isBetween(64, 512);
+    assertThat(manager.create("quiet", "web", "idle", 1, 10).join().statusCode()).isEqualTo(201);
+    assertThat(manager.read("operator", "/nodes").join()).isEqualTo(200);
+    assertThat(manager.ask("remove")).isEqualTo("removed");
+  }
+
+  /** 503 for a manager that is full, and for one that hung up during the upload. */
   private static int status(HttpResponse<String> answer) {
     return answer == null || answer.body().contains(FULL) ? 503 : answer.statusCode();
   }
@@ -240,11 +262,16 @@ class SmallHeapTest {
 
     /** Sends a request, and stops reading after the first byte of the response. */
     void stall(String scope, String path) throws IOException {
+      assertThat(open(scope, path)).isTrue();
+    }
+
+    /** Sends a request on a connection that stays open, and returns whether an answer begins. */
+    boolean open(String scope, String path) throws IOException {
       Socket socket = new Socket(uri.getHost(), uri.getPort());
       stalled.add(socket);
       String head = " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + scope + "\r\n\r\n";
       socket.getOutputStream().write(("GET " + path + head).getBytes(UTF_8));
-      assertThat(socket.getInputStream().read()).isEqualTo('H');
+      return socket.getInputStream().read() == 'H';
     }
   }
 }

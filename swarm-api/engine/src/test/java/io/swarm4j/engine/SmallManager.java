@@ -49,6 +49,14 @@ final class SmallManager {
             .image("idle", task -> task.awaitStop())
             .image("brief", task -> {})
             .image(
+                "chatty",
+                task -> {
+                  for (int line = 0; line < 3000; line++) {
+                    task.out().println("a line of an access log, as any web server writes them");
+                  }
+                  task.awaitStop();
+                })
+            .image(
                 "noisy",
                 task -> {
                   for (int line = 0; line < 1000; line++) {

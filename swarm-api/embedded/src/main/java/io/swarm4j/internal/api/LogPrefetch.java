@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogSubscription;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ final class LogPrefetch {
   private static final int MAX_BYTES = 256 << 10;
 
   /** The estimated memory overhead of a log line in addition to its text, in bytes. */
-  private static final int LINE_BYTES = 96;
+  private static final int LINE_BYTES = 128;
 
   private volatile @Nullable LogSubscription subscription;
   private long bytes;
@@ -66,5 +67,10 @@ final class LogPrefetch {
     if (open != null) {
       open.close();
     }
+  }
+
+  /** Returns the heap of the prefetched lines, and of the reading that supplies them. */
+  synchronized long heapBytes() {
+    return bytes + HeapUse.of(subscription);
   }
 }

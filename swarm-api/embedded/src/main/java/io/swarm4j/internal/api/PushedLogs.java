@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogGap;
 import io.swarm4j.stream.LogReceiver;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * worker thread, so it may block. Only a limited amount of log data is fetched ahead of the
  * receiver.
  */
-final class PushedLogs implements LogReceiver, AutoCloseable {
+final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PushedLogs.class);
 
   private final LogReceiver receiver;
@@ -79,5 +80,10 @@ final class PushedLogs implements LogReceiver, AutoCloseable {
   public void close() {
     closed = true;
     prefetch.close();
+  }
+
+  @Override
+  public long heapBytes() {
+    return prefetch.heapBytes();
   }
 }

@@ -16,10 +16,13 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.swarm4j.engine.internal.budget.BudgetedService;
+import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Time;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
@@ -166,6 +169,7 @@ public final class HttpServer implements AutoCloseable {
       return;
     }
     channels.add(channel);
+    ClientConnections.Connection share = count(channel);
     if (tls != null) {
       channel.pipeline().addLast(tls.newHandler(channel.alloc()));
     }
@@ -178,7 +182,30 @@ public final class HttpServer implements AutoCloseable {
                     .setMaxHeaderSize(limits.headerBytes())))
         .addLast(
             new RequestReader(
-                limits, held, service, workers.next(), outlet, channel instanceof UnixChannel));
+                limits,
+                held,
+                service,
+                workers.next(),
+                outlet,
+                channel instanceof UnixChannel,
+                share));
+  }
+
+  /** Counts a connection in the service's budget. Returns null if the service has no budget. */
+  private ClientConnections.@Nullable Connection count(Channel channel) {
+    if (!(service instanceof BudgetedService budgeted)) {
+      return null;
+    }
+    String address =
+        channel.remoteAddress() instanceof InetSocketAddress remote
+            ? remote.getAddress().getHostAddress()
+            : "local";
+    ClientConnections.Connection share = budgeted.connections().accept(address, channel::close);
+    channel.closeFuture().addListener(closed -> share.closed());
+    if (channel instanceof UnixChannel) {
+      share.belongsToOperator();
+    }
+    return share;
   }
 
   /**

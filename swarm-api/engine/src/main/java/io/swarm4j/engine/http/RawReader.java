@@ -51,11 +51,6 @@ final class RawReader extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   @Override
-  public void channelWritabilityChanged(ChannelHandlerContext context) {
-    out.writabilityChanged();
-  }
-
-  @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
     context.close();
   }

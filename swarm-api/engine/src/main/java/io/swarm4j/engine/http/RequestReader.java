@@ -20,6 +20,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.swarm4j.engine.internal.budget.BudgetedService;
+import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.store.Actor;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -68,6 +70,10 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private final EventExecutor worker;
   private final Outlet outlet;
   private final boolean local;
+
+  /** The connection's share in the budget, or null if the service has no budget. */
+  private final ClientConnections.@Nullable Connection share;
+
   private @Nullable HttpRequest head;
   private @Nullable ByteBuf body;
   private @Nullable ScheduledFuture<?> deadline;
@@ -75,6 +81,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable String client;
   private @Nullable X509Certificate certificate;
   private boolean outOfTurn;
+  private boolean ofOperator;
   private long held;
 
   /**
@@ -90,7 +97,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
       Function<Request, CompletionStage<Response>> service,
       EventExecutor worker,
       Outlet outlet,
-      boolean local) {
+      boolean local,
+      ClientConnections.@Nullable Connection share) {
+    this.share = share;
     this.limits = limits;
     this.allHeld = allHeld;
     this.service = service;
@@ -138,7 +147,13 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
       client = Client.name(context.channel());
       certificate = Client.certificate(context.channel());
     }
-    Peer elsewhere = peer(request);
+    Request bare = withoutBody(request);
+    ofOperator =
+        bare != null && service instanceof BudgetedService budgeted && budgeted.isOperator(bare);
+    if (share != null && ofOperator) {
+      share.belongsToOperator();
+    }
+    Peer elsewhere = bare == null ? null : outlet.of(bare);
     if (elsewhere != null) {
       stopClock();
       Relay.begin(context, request.setUri(outlet.target(request.uri())), elsewhere);
@@ -160,9 +175,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private @Nullable Peer peer(HttpRequest request) {
+  private @Nullable Request withoutBody(HttpRequest request) {
     try {
-      return outlet.of(request(request, new byte[0]));
+      return request(request, new byte[0]);
     } catch (IllegalArgumentException malformed) {
       // Does not proxy the request. The malformed URI is reported after the whole request has
       // arrived.
@@ -196,6 +211,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
    * false if the budget is exhausted.
    */
   private boolean hold(long size) {
+    if (share != null && !ofOperator) {
+      return share.upload(size);
+    }
     if (!allHeld.take(size - held)) {
       return false;
     }
@@ -226,6 +244,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     content.readBytes(bytes);
     ResponseWriter writer = new ResponseWriter(context, request, () -> next(context));
     answering = writer;
+    if (share != null) {
+      share.busy();
+    }
     String name = Objects.requireNonNull(client);
     worker.execute(() -> serve(name, request, bytes, writer));
   }
@@ -234,7 +255,13 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     CompletionStage<Response> stage;
     try {
       Request whole = request(request, bytes);
-      stage = Actor.as(client, () -> service.apply(whole));
+      stage =
+          Actor.as(
+              client,
+              () ->
+                  share != null && service instanceof BudgetedService budgeted
+                      ? budgeted.answer(whole, share)
+                      : service.apply(whole));
     } catch (IllegalArgumentException malformed) {
       writer.write(error(400, "malformed request path or query: " + malformed.getMessage()));
       return;
@@ -274,6 +301,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private void next(ChannelHandlerContext context) {
     answering = null;
     release();
+    if (share != null) {
+      share.idle();
+    }
     if (outOfTurn) {
       context.close();
     } else if (context.channel().isActive()) {
@@ -343,13 +373,6 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     stopClock();
     if (answering != null) {
       answering.clientGone();
-    }
-  }
-
-  @Override
-  public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (answering != null) {
-      answering.writabilityChanged();
     }
   }
 

@@ -169,10 +169,4 @@ final class ResponseWriter {
       sink.closed();
     }
   }
-
-  void writabilityChanged() {
-    if (sink != null) {
-      sink.writabilityChanged();
-    }
-  }
 }

@@ -74,11 +74,7 @@ public record Authenticator(
     return new Outlet() {
       @Override
       public @Nullable Peer of(Request head) {
-        try {
-          return credential(head) == null ? outlet.of(head) : null;
-        } catch (ApiException unknown) {
-          return null; // Skips the proxy, so that this server reports the error.
-        }
+        return needsNoCredential(head) ? outlet.of(head) : null;
       }
 
       @Override
@@ -166,5 +162,14 @@ public record Authenticator(
 
   private static ApiException refused(String why) {
     return new ApiException(401, why);
+  }
+
+  /** Checks whether the way on which a request came proves that its client is an operator. */
+  public boolean needsNoCredential(Request head) {
+    try {
+      return credential(head) == null;
+    } catch (ApiException unknown) {
+      return false; // the client gets this error when the request is answered
+    }
   }
 }

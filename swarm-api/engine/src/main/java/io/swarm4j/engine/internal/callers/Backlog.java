@@ -4,6 +4,7 @@ import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.engine.internal.WaitingInput;
+import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,6 +53,9 @@ final class Backlog {
    */
   private static final long STALLED = Duration.ofSeconds(1).toNanos();
 
+  /** The buffers of a source fill without any write, so they are measured at this interval. */
+  private static final Duration POLL = Duration.ofMillis(100);
+
   private record Write(int bytes, long at) {}
 
   private final Loop loop;
@@ -72,6 +76,11 @@ final class Backlog {
   private int measured;
 
   private long warned;
+
+  /** The streams whose sources report the size of their buffers. */
+  private final Set<Connection> polled = new LinkedHashSet<>();
+
+  private boolean polling;
 
   Backlog(Loop loop, long limit) {
     this.loop = loop;
@@ -106,10 +115,46 @@ final class Backlog {
     return response;
   }
 
-  /**
-   * Records a write to a connection and, if the limit is exceeded, selects connections to close.
-   * The caller must abort the returned connections outside the lock.
-   */
+  /** Returns a stream that also counts the buffers of its source, for as long as it is open. */
+  Response count(String scope, Response stream, HeapUse source) {
+    Response.Streamed streamed = (Response.Streamed) stream;
+    return new Response.Streamed(
+        streamed.status(),
+        streamed.headers(),
+        sink -> {
+          Connection connection = new Connection(scope, sink).keeping(source::heapBytes);
+          startPolling(connection);
+          sink.whenEnded(() -> stopPolling(connection));
+          streamed.source().start(connection);
+        });
+  }
+
+  private synchronized void startPolling(Connection connection) {
+    polled.add(connection);
+    if (!polling) {
+      polling = true;
+      loop.schedule(POLL, this::poll);
+    }
+  }
+
+  private synchronized void stopPolling(Connection connection) {
+    polled.remove(connection);
+  }
+
+  private void poll() {
+    List<Connection> cut;
+    synchronized (this) {
+      polled.forEach(Connection::measure);
+      cut = total > limit ? cutOffSurplus(loop.nanoTime()) : List.of();
+      polling = !polled.isEmpty();
+      if (polling) {
+        loop.schedule(POLL, this::poll);
+      }
+    }
+    cut.forEach(Sink::abort);
+  }
+
+  /** Returns the connections to abort, which must happen outside the lock. */
   private synchronized List<Connection> makeRoom(Connection grown, int written) {
     long now = loop.nanoTime();
     grown.active = now;
@@ -121,12 +166,25 @@ final class Backlog {
     if (total <= limit && behind.size() <= 2 * measured) {
       return List.of();
     }
+    return cutOffSurplus(now);
+  }
+
+  /**
+   * Checks whether a connection has to go. A single answer may exceed the limit, because it exists
+   * already. A single source may not grow far beyond it.
+   */
+  private boolean isOverLimit() {
+    return total > limit
+        && (behind.size() > 1 || (total > 2 * limit && polled.containsAll(behind)));
+  }
+
+  private List<Connection> cutOffSurplus(long now) {
     List.copyOf(behind).forEach(Connection::measure);
     measured = behind.size();
     List<Connection> cut = new ArrayList<>();
     // Closes connections until the buffered bytes are within the limit, but spares the last
     // connection. A single response may therefore be larger than the limit.
-    while (total > limit && behind.size() > 1) {
+    while (isOverLimit()) {
       Connection worst = worst(now);
       warn(worst, now);
       worst.cutOff = true;

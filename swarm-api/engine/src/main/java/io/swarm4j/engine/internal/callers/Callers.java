@@ -8,6 +8,8 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.Permission;
+import io.swarm4j.engine.internal.budget.ClientBudget;
+import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.engine.internal.callers.OpenStreams.Grant;
 import io.swarm4j.engine.internal.callers.Tenants.Tenant;
 import io.swarm4j.model.SwarmException;
@@ -62,6 +64,7 @@ public final class Callers implements AutoCloseable {
       String name,
       Access access,
       Authenticator authenticator,
+      ClientBudget budget,
       Function<Request, CompletionStage<Response>> operator) {
     this.seat = access.seat();
     this.access = access;
@@ -69,14 +72,15 @@ public final class Callers implements AutoCloseable {
     this.operator = operator;
     this.loop = seat.time().newLoop(name + "-callers");
     this.work = new BlockingWork(seat.time(), name + "-caller", loop);
-    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop));
+    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop, budget));
   }
 
   /**
    * Handles a request with the scope and role that its credential grants. The stage fails if the
    * credential is not valid.
    */
-  public CompletionStage<Response> answer(Request request, Credential credential) {
+  public CompletionStage<Response> answer(
+      Request request, Credential credential, ClientConnections.Connection connection) {
     if (!started.getAndSet(true)) {
       every(RECHECK, this::recheck);
       every(TIDY, () -> work.execute(this::tidy));
@@ -84,7 +88,9 @@ public final class Callers implements AutoCloseable {
     return inTime(() -> identify(credential, access.swarm().view()))
         .thenComposeAsync(
             identity ->
-                Actor.as(identity.name(), () -> serve(request, new Grant(credential, identity))),
+                Actor.as(
+                    identity.name(),
+                    () -> serve(request, new Grant(credential, identity), connection)),
             work);
   }
 
@@ -106,14 +112,20 @@ public final class Callers implements AutoCloseable {
             + " has not returned; try again later");
   }
 
-  private CompletionStage<Response> serve(Request request, Grant grant) {
+  private CompletionStage<Response> serve(
+      Request request, Grant grant, ClientConnections.Connection connection) {
     Permission permission = grant.identity().permission();
     if (permission == Permission.OPERATOR) {
+      connection.belongsToOperator();
       return operator
           .apply(request)
           .thenApply(response -> OpenStreams.observed(response, sink -> streams.add(grant, sink)));
     }
     Tenant tenant = tenants.get().of(grant.identity().scope());
+    if (!connection.belongsTo(tenant.scope())) {
+      throw new ApiException(
+          429, "This scope has too many connections. Close some, and try again.");
+    }
     tenant.requireRoom();
     Duration delay = tenant.delay(request, seat.time().nanoTime());
     Runnable answered = tenant.opened();

@@ -7,6 +7,7 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.engine.internal.Permission;
+import io.swarm4j.engine.internal.budget.ClientBudget;
 import io.swarm4j.engine.internal.routes.EventHub;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
@@ -18,6 +19,7 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.HeapShare;
+import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,13 +42,6 @@ import org.jspecify.annotations.Nullable;
  * scopes that it does not affect. This class is thread-safe.
  */
 final class Tenants implements ChangeFeed.Listener, AutoCloseable {
-  private static final int MAX_OPEN = (int) HeapShare.of(2 << 20, 64, 256);
-
-  /**
-   * The maximum number of bytes buffered in the connections of all scopes. It exceeds what the
-   * channels of one scope can buffer with {@link #MAX_OPEN} streams.
-   */
-  private static final long MAX_BACKLOG = HeapShare.of(6, 8 << 20, Long.MAX_VALUE);
 
   /**
    * The maximum number of tenant requests that are processed concurrently. The limit depends on the
@@ -74,18 +69,16 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private final Host whole;
   private final Loop loop;
   private final Backlog backlog;
+  private final int maxOpen;
   private final Semaphore turnsOfAll = new Semaphore(MAX_AT_WORK, true);
   private final AtomicLong unsent = new AtomicLong();
   private final Map<String, Tenant> byScope = new ConcurrentHashMap<>();
   private AutoCloseable watch = () -> {};
   private boolean closed;
 
-  Tenants(Swarm operator, Loop loop) {
-    this(operator, loop, MAX_BACKLOG);
-  }
-
-  Tenants(Swarm operator, Loop loop, long maxBacklog) {
-    this.backlog = new Backlog(loop, maxBacklog);
+  Tenants(Swarm operator, Loop loop, ClientBudget budget) {
+    this.maxOpen = budget.streamsOfScope();
+    this.backlog = new Backlog(loop, budget.bufferedBytes());
     this.loop = loop;
     this.operator = operator;
     this.whole = Access.host(operator);
@@ -192,11 +185,14 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       this.events = Confinement.of(hub, change -> !(change.latest() instanceof Node), id);
     }
 
+    String scope() {
+      return scope;
+    }
+
     /**
-     * Charges a request to the scope's rate limit, and returns how long the request must be
-     * delayed. The default scope has no rate limit.
+     * Counts a request, and returns how long it has to wait. The default scope has no limit.
      *
-     * @throws ApiException 429 if the request has a large body and would be delayed for too long
+     * @throws ApiException 429
      */
     Duration delay(Request request, long now) {
       Duration delay = id == null ? Duration.ZERO : rate.acquire(now);
@@ -237,8 +233,13 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     }
 
     private Response limit(Request request, Response response) {
-      long kept = response instanceof Response.Whole answer ? answer.body().length : 0;
-      return backlog.count(scope, isRead(request) ? bandwidth.limit(response) : response, kept);
+      Response paced = isRead(request) ? bandwidth.limit(response) : response;
+      if (response instanceof Response.Streamed streamed
+          && streamed.source() instanceof HeapUse source) {
+        return backlog.count(scope, paced, source);
+      }
+      return backlog.count(
+          scope, paced, response instanceof Response.Whole answer ? answer.body().length : 0);
     }
 
     private void count(Request request, @Nullable Response response, long took) {
@@ -263,11 +264,11 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
      * @throws ApiException 429 if the scope already has {@link #MAX_OPEN} requests and streams open
      */
     void requireRoom() {
-      if (open.get() >= MAX_OPEN) {
+      if (open.get() >= maxOpen) {
         throw new ApiException(
             429,
             "this scope has "
-                + MAX_OPEN
+                + maxOpen
                 + " requests and streams open at this manager; close some, and try again");
       }
     }

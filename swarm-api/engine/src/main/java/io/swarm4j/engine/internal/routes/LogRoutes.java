@@ -13,10 +13,12 @@ import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
+import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogQueryBuilder;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /services/{id}/logs}, {@code /tasks/{id}/logs} and {@code /containers/{id}/logs}.
@@ -124,9 +126,27 @@ public final class LogRoutes {
     return new Response.Streamed(
         200,
         Map.of("Content-Type", format.frames() && named ? MULTIPLEXED : RAW),
-        sink -> {
-          AutoCloseable open = reading.apply(sink);
-          sink.whenEnded(() -> Closeables.quietly(open));
-        });
+        new ReadingSource(reading));
+  }
+
+  /** Starts a reading for a client, and reports the heap that the reading occupies. */
+  private static final class ReadingSource implements Response.Source, HeapUse {
+    private final Function<Sink, AutoCloseable> reading;
+    private volatile @Nullable AutoCloseable open;
+
+    ReadingSource(Function<Sink, AutoCloseable> reading) {
+      this.reading = reading;
+    }
+
+    @Override
+    public void start(Sink sink) {
+      open = reading.apply(sink);
+      sink.whenEnded(() -> Closeables.quietly(open));
+    }
+
+    @Override
+    public long heapBytes() {
+      return HeapUse.of(open);
+    }
   }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,39 @@ class BacklogTest {
     StalledClient client = stream(sink -> sink.write(new byte[1]), LIMIT);
     ask("bolt", 50_000);
     assertThat(client.aborted).isDone();
+  }
+
+  @Test
+  void theBuffersOfASourceCountAlthoughNothingIsWritten() {
+    AtomicLong buffered = new AtomicLong();
+    StalledClient noisy = follow("noisy", buffered);
+    StalledClient quiet = follow("quiet", new AtomicLong(50_000));
+    time.advance(Duration.ofSeconds(1));
+    assertThat(noisy.aborted).isNotDone();
+
+    buffered.set(LIMIT);
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(noisy.aborted).isDone();
+    assertThat(quiet.aborted).isNotDone();
+  }
+
+  @Test
+  void aSingleSourceCannotGrowWithoutBound() {
+    AtomicLong buffered = new AtomicLong(LIMIT + 1);
+    StalledClient client = follow("acme", buffered);
+    time.advance(Duration.ofSeconds(1));
+    assertThat(client.aborted).isNotDone();
+
+    buffered.set(3L * LIMIT);
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(client.aborted).isDone();
+  }
+
+  private StalledClient follow(String scope, AtomicLong buffered) {
+    return new StalledClient(
+        backlog.count(scope, new Response.Streamed(200, Map.of(), sink -> {}), buffered::get));
   }
 
   private StalledClient stream(Response.Source source, long kept) {

@@ -9,6 +9,7 @@ import io.swarm4j.engine.http.Query;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Permission;
+import io.swarm4j.engine.internal.budget.ClientBudget;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
@@ -55,7 +56,9 @@ class StalledStreamsTest {
                             return 0;
                           }))
           .start();
-  private final Tenants tenants = new Tenants(swarm, new VirtualTime(1).newLoop("api"), 1);
+  private final Tenants tenants =
+      new Tenants(
+          swarm, new VirtualTime(1).newLoop("api"), new ClientBudget(512, 128, 64, 8 << 20, 1));
   private final List<StalledClient> clients = new ArrayList<>();
 
   @AfterEach
