@@ -8,10 +8,14 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.SecondWriters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +60,47 @@ public final class ReferenceWarnings {
       }
     }
     warnings.addAll(LabelWarnings.of(spec));
+    warnings.addAll(ofSettings(state, spec));
     return warnings;
+  }
+
+  /**
+   * Returns warnings about settings that are valid, but harmful or without effect in this swarm.
+   */
+  public static List<String> ofSettings(State state, ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>();
+    String writers = SecondWriters.warning(spec);
+    if (!writers.isEmpty()) {
+      warnings.add(spec.name() + ": " + writers);
+    }
+    for (Map.Entry<String, String> label : new TreeMap<>(spec.labels()).entrySet()) {
+      if (needsUserSpace(label) && usesKernelDataPlane(state)) {
+        warnings.add(
+            spec.name()
+                + ": the label "
+                + label.getKey()
+                + " has no effect in the kernel's data plane; remove it, or put a proxy in front of the service");
+      }
+    }
+    return warnings;
+  }
+
+  /** Logs the warnings about settings that a change of a service adds. */
+  public static void logNewSettings(State state, ServiceSpec before, ServiceSpec after) {
+    List<String> former = ofSettings(state, before);
+    ofSettings(state, after).stream().filter(each -> !former.contains(each)).forEach(LOG::warn);
+  }
+
+  /** Of the balancer's labels, the kernel's data plane honours only the drain time. */
+  private static boolean needsUserSpace(Map.Entry<String, String> label) {
+    return !label.getKey().equals("swarm4j.lb.drain")
+        && !ServiceBalancing.orDefault(Map.of(label.getKey(), label.getValue()))
+            .equals(ServiceBalancing.DEFAULT);
+  }
+
+  private static boolean usesKernelDataPlane(State state) {
+    return Confinement.whole(state).nodes().stream()
+        .anyMatch(node -> !node.description().dataPathAddress().isEmpty());
   }
 
   private static boolean isOnNoNode(State state, Network network) {

@@ -118,6 +118,7 @@ public final class SpecValidator {
     ServiceSpec spec = AdmissionRun.admitted(state, service, wanted);
     requireChangeable(service, spec);
     LabelWarnings.log(service.spec(), spec);
+    ReferenceWarnings.logNewSettings(state, service.spec(), spec);
     return spec;
   }
 

@@ -23,6 +23,7 @@ import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.SecondWriters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -351,7 +352,17 @@ public record Convergences(
         job ? completed(service) : tally.completed(),
         verdict.why(),
         verdict.since(),
-        verdict.standing() == Standing.REACHED ? remarks(service) : problems(service));
+        problemsAndRemarks(service, verdict.standing() == Standing.REACHED));
+  }
+
+  /** Warnings come last, and never pass for the only reason why a service has not converged. */
+  private List<Problem> problemsAndRemarks(Service service, boolean converged) {
+    List<Problem> all = new ArrayList<>(converged ? remarks(service) : problems(service));
+    String writers = SecondWriters.warning(service.spec());
+    if (!writers.isEmpty() && (converged || !all.isEmpty())) {
+      all.add(new Problem(null, service.name(), TaskState.RUNNING, null, writers));
+    }
+    return all;
   }
 
   /**

@@ -42,6 +42,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.volume.internal.SecondWriters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +53,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -268,7 +271,11 @@ public final class DryRun implements AutoCloseable {
         course.steps,
         course.fewestRunning,
         outcome == null ? present().timedOut(id, HORIZON) : outcome,
-        update == null || before == null ? "" : update.message());
+        Stream.of(
+                update == null || before == null ? "" : update.message(),
+                SecondWriters.warning(after.spec()))
+            .filter(text -> !text.isEmpty())
+            .collect(Collectors.joining("; ")));
   }
 
   private static Kind kind(@Nullable Service before, Service after) {

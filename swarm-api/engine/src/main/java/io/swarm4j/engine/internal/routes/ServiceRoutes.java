@@ -20,6 +20,7 @@ import io.swarm4j.engine.json.ServiceJson;
 import io.swarm4j.engine.json.ServiceSpecJson;
 import io.swarm4j.engine.json.ServiceTexts;
 import io.swarm4j.internal.LabelWarnings;
+import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
@@ -129,8 +130,14 @@ public final class ServiceRoutes {
     }
   }
 
-  private static List<String> warnings(Fields body, ServiceSpec spec) {
-    return Stream.concat(body.warnings().stream(), LabelWarnings.of(spec).stream()).toList();
+  private List<String> warnings(Fields body, ServiceSpec spec) {
+    return Stream.of(body.warnings(), LabelWarnings.of(spec), settingWarnings(spec))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<String> settingWarnings(ServiceSpec spec) {
+    return ReferenceWarnings.ofSettings(access.local().knownView(), spec);
   }
 
   private static ObjectNode warnings(ObjectNode target, List<String> warnings) {
@@ -156,7 +163,10 @@ public final class ServiceRoutes {
     String id = present.id().toString();
     String rollback = call.query().get("rollback", "");
     if (rollback.equals("previous")) {
-      return swarm.services().rollbackAsync(id, version).thenApply(service -> updated(List.of()));
+      return swarm
+          .services()
+          .rollbackAsync(id, version)
+          .thenApply(service -> updated(settingWarnings(service.spec())));
       // Treats "none", which version 29 of the docker CLI sends, like an absent parameter.
     } else if (!rollback.isEmpty() && !rollback.equals("none")) {
       throw new ApiException(400, "unrecognized rollback option " + rollback);

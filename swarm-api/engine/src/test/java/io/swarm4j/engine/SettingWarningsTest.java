@@ -1,0 +1,104 @@
+package io.swarm4j.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ScopeRole;
+import io.swarm4j.model.Service;
+import io.swarm4j.sim.SimulatedRuntime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Settings that are valid, but harmful or without effect, get a warning wherever a spec is seen.
+ */
+@Timeout(120)
+class SettingWarningsTest {
+  private static final String DB =
+      """
+      {"Name": "db", "%s": {"Order": "%s"}, "TaskTemplate": {"ContainerSpec": {"Image": "app",
+       "Mounts": [{"Type": "volume", "Source": "%s", "Target": "/data", "ReadOnly": %s}]}}}""";
+
+  @ParameterizedTest
+  @CsvSource({
+    "UpdateConfig, start-first, data, false, true",
+    "RollbackConfig, start-first, data-{{.Task.Slot}}, false, true",
+    "UpdateConfig, stop-first, data, false, false",
+    "UpdateConfig, start-first, data, true, false",
+    "UpdateConfig, start-first, data-{{.Task.ID}}, false, false"
+  })
+  void twoWritersOfOneVolume(
+      String policy, String order, String volume, boolean readOnly, boolean warns) {
+    try (Swarm swarm = start("");
+        EngineApi api = EngineApi.of(swarm, "m1").openTcp(TenantFixture.ANY_PORT).start()) {
+      Requests requests = new Requests(api.hosts().get(0));
+      String json = String.format(Locale.ROOT, DB, policy, order, volume, readOnly);
+      String created = requests.send("POST", "/services/create", json).json().toString();
+      assertThat(swarm.services().await("db", TenantFixture.LIMIT, Duration.ZERO).isConverged())
+          .isTrue();
+      Service db = swarm.services().get("db");
+      String explained = swarm.services().explain("db").toString();
+      String planned = swarm.services().plan(db.spec().withEnv("V", "2")).remark();
+      String updated =
+          requests
+              .send("POST", "/services/db/update?version=" + db.meta().version(), json)
+              .json()
+              .toString();
+
+      assertThat(List.of(created, explained, planned, updated))
+          .allMatch(text -> text.contains("order to stop-first") == warns);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.1, proxy-protocol, v1, true",
+    "10.0.0.1, max-connections, 5, true",
+    "10.0.0.1, proxy-protocol, none, false",
+    "10.0.0.1, drain, 5s, false",
+    "'', proxy-protocol, v1, false"
+  })
+  void aBalancerLabelThatTheKernelIgnores(
+      String dataPath, String label, String value, boolean warns) {
+    try (Swarm swarm = start(dataPath);
+        EngineApi api =
+            EngineApi.of(swarm, "m1")
+                .openTcp(TenantFixture.ANY_PORT)
+                .tokens(token -> Optional.of(new Caller("ann", "acme", ScopeRole.DEPLOY)))
+                .start()) {
+      swarm.scopes().create("acme", ScopeQuota.NONE);
+      String json =
+          "{\"Name\": \"web\", \"Labels\": {\"swarm4j.lb."
+              + label
+              + "\": \""
+              + value
+              + "\"},"
+              + " \"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"app\"}}}";
+
+      Requests.Answer answer =
+          new Requests(api.hosts().get(0))
+              .send("POST", "/services/create", json, "Authorization", "Bearer ann");
+
+      assertThat(answer.status()).isEqualTo(201);
+      assertThat(answer.json().toString().contains(label + " has no effect")).isEqualTo(warns);
+    }
+  }
+
+  private static Swarm start(String dataPath) {
+    return Swarm.builder()
+        .network(false)
+        .runtime(
+            (node, time, loop) -> {
+              SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
+              runtime.describeAs(runtime.describe().withDataPathAddress(dataPath));
+              return runtime;
+            })
+        .start();
+  }
+}
