@@ -29,7 +29,7 @@ final class ExplainCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "NAME",
       description =
-          "Name or ID of a node, service or task, such as web or web.1 (default: all nodes and"
+          "Name or ID of a node, service or task, such as web, web.1 or acme/web (default: all nodes and"
               + " services).")
   private @Nullable String name;
 

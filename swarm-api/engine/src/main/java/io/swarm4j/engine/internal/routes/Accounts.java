@@ -5,6 +5,7 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
@@ -16,11 +17,9 @@ import java.util.List;
 final class Accounts {
   private Accounts() {}
 
-  /**
-   * Returns a one-line status report for each node and service. Tenants get no reports about nodes.
-   */
+  /** Returns a line for each node and service. The operator gets the services of all scopes. */
   static String ofAll(Access access) {
-    Swarm swarm = access.swarm();
+    Swarm swarm = visible(access);
     View view = swarm.view();
     List<String> lines = new ArrayList<>();
     for (Node node : nodes(access)) {
@@ -29,16 +28,21 @@ final class Accounts {
     for (Service service : swarm.services().list()) {
       lines.add(swarm.services().explain(service, view).toString());
     }
+    view.services().stream()
+        .filter(service -> !service.isRemoved() && !prefix(swarm, service).isEmpty())
+        .sorted(Comparator.comparing(Service::qualifiedName))
+        .forEach(
+            service -> lines.add(prefix(swarm, service) + swarm.services().explain(service, view)));
     return text(lines);
   }
 
   /**
-   * Returns a one-line status report for each node, service or task that matches a name, an id, or
-   * an id prefix of at least 12 characters. A slot name such as {@code web.1} matches the slot's
-   * newest task.
+   * Returns a line for each node, service or task with a name, id or unique id prefix. A slot such
+   * as {@code web.1} stands for its newest task. The operator names a tenant's service with its
+   * scope, as in {@code acme/web}.
    */
   static String of(Access access, String name) {
-    Swarm swarm = access.swarm();
+    Swarm swarm = visible(access);
     View view = swarm.view();
     List<String> lines = new ArrayList<>();
     for (Node node : nodes(access)) {
@@ -47,22 +51,32 @@ final class Accounts {
       }
     }
     for (Service service : view.services()) {
+      String prefix = prefix(swarm, service);
       if (!service.isRemoved()
-          && (service.name().equals(name) || isMeant(service.id().toString(), name))) {
-        lines.add(swarm.services().explain(service, view).toString());
+          && (name.equals(prefix + service.name()) || isMeant(service.id().toString(), name))) {
+        lines.add(prefix + swarm.services().explain(service, view));
       }
     }
     view.tasks().stream()
-        .filter(task -> view.nameOf(task).equals(name))
+        .filter(task -> name.equals(prefix(swarm, task) + view.nameOf(task)))
         .max(Comparator.comparingLong(Task::generation))
         .or(
             () ->
                 view.tasks().stream().filter(task -> isMeant(task.id().toString(), name)).findAny())
-        .ifPresent(task -> lines.add(swarm.tasks().explain(task, view).toString()));
+        .ifPresent(task -> lines.add(prefix(swarm, task) + swarm.tasks().explain(task, view)));
     if (lines.isEmpty()) {
       throw NotFoundException.of("node, service or task", name);
     }
     return text(lines);
+  }
+
+  /** Returns the API whose view has everything that the caller may see. */
+  private static Swarm visible(Access access) {
+    return access.isTenant() ? access.swarm() : Access.allScopes(access.swarm());
+  }
+
+  private static String prefix(Swarm caller, StoreObject object) {
+    return object.scope().equals(caller.scope()) ? "" : object.scope() + "/";
   }
 
   private static List<Node> nodes(Access access) {

@@ -67,7 +67,7 @@ public final class OperatorRoutes {
           found.add("node " + node.hostname() + ": " + node.trouble());
         }
       }
-      found.addAll(shortages(whole.view()));
+      found.addAll(shortages(Access.allScopes(whole).view()));
     }
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
@@ -99,7 +99,13 @@ public final class OperatorRoutes {
     return view.tasks().stream()
         .filter(
             task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
-        .map(task -> "service " + view.specOf(task).name() + " is waiting: " + task.status().err())
+        .map(
+            task ->
+                "service "
+                    + (task.scope().isEmpty() ? "" : task.scope() + "/")
+                    + view.specOf(task).name()
+                    + " is waiting: "
+                    + task.status().err())
         .distinct()
         .sorted()
         .toList();
