@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.dataplane.Difference;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -58,6 +60,16 @@ final class DataPathProbes {
   static final int BYTES = KernelPlane.probeHeader().length + 1 + 4 * Long.BYTES;
 
   private static final Duration REPEAT = Duration.ofMillis(250);
+
+  /** How long full-size packets may stay unanswered before the path counts as narrow. */
+  private static final Duration FULL_SIZE_LIMIT = Duration.ofSeconds(2);
+
+  /** The sizes that are tried on a narrow path, to name one that works. */
+  private static final List<Integer> SMALLER_SIZES = List.of(1500, 1450, 1400, 1280);
+
+  private static final int IP_AND_UDP_HEADERS = 28;
+  private static final String MTU_OPTION = "com.docker.network.driver.mtu";
+
   private static final int GREETED_AT_ONCE = 16;
   private static final byte GREETING = 0;
   private static final byte REQUEST = 1;
@@ -177,7 +189,12 @@ final class DataPathProbes {
   }
 
   private void send(Peer peer, byte kind) {
-    ByteBuffer datagram = ByteBuffer.allocate(BYTES).put(KernelPlane.probeHeader()).put(kind);
+    send(peer, kind, BYTES);
+  }
+
+  private void send(Peer peer, byte kind, int bytes) {
+    ByteBuffer datagram =
+        ByteBuffer.allocate(Math.max(BYTES, bytes)).put(KernelPlane.probeHeader()).put(kind);
     datagram.putLong(self.hi()).putLong(self.lo()).putLong(peer.id().hi()).putLong(peer.id().lo());
     end.send(new InetSocketAddress(peer.address().toInetAddress(), port()), datagram.array());
   }
@@ -240,6 +257,81 @@ final class DataPathProbes {
       Instant settled = began.plus(REPEAT);
       found.complete(
           silent.stream().map(peer -> blocked(peer, since(heard, peer, settled))).toList());
+    }
+  }
+
+  /**
+   * Checks that the path to each node carries the largest packets that overlays send. Nodes of all
+   * versions answer a padded request. Only padded requests are sent meanwhile, so each answer
+   * proves that one of them has arrived.
+   *
+   * @param interfaceMtu the MTU of the host's interface towards the other nodes
+   */
+  synchronized CompletionStage<List<Difference>> checkPacketSize(int interfaceMtu) {
+    int needed =
+        states.get().networks().stream()
+            .filter(network -> network.spec().driver().equals("overlay"))
+            .mapToInt(network -> largestPacket(network, interfaceMtu))
+            .max()
+            .orElse(0);
+    SizeCheck check = new SizeCheck(needed);
+    check.ask(needed == 0 ? List.of() : peers(), needed, loop.now());
+    return check.result;
+  }
+
+  private static int largestPacket(Network network, int interfaceMtu) {
+    String option = network.spec().options().getOrDefault(MTU_OPTION, "");
+    return option.matches("[1-9]\\d{2,4}")
+        ? Math.min(Integer.parseInt(option), interfaceMtu)
+        : interfaceMtu;
+  }
+
+  /** Tries smaller and smaller packets on the nodes that have not answered yet. */
+  private final class SizeCheck {
+    private final int needed;
+    private final List<Difference> found = new ArrayList<>();
+    private final CompletableFuture<List<Difference>> result = new CompletableFuture<>();
+
+    SizeCheck(int needed) {
+      this.needed = needed;
+    }
+
+    void ask(List<Peer> peers, int size, Instant began) {
+      synchronized (DataPathProbes.this) {
+        List<Peer> silent = new ArrayList<>();
+        for (Peer peer : peers) {
+          if (!since(answered, peer, began)) {
+            silent.add(peer);
+          } else if (size < needed) {
+            found.add(narrow(peer, "packets of " + size + " bytes arrive", Integer.toString(size)));
+          }
+        }
+        Duration limit = size == needed ? FULL_SIZE_LIMIT : REPEAT.multipliedBy(2);
+        Optional<Integer> smaller = SMALLER_SIZES.stream().filter(each -> each < size).findFirst();
+        if (!silent.isEmpty() && loop.now().isBefore(began.plus(limit))) {
+          silent.forEach(peer -> send(peer, REQUEST, size - IP_AND_UDP_HEADERS));
+          loop.schedule(REPEAT, () -> ask(silent, size, began));
+        } else if (!silent.isEmpty() && smaller.isPresent()) {
+          ask(silent, smaller.get(), loop.now());
+        } else {
+          silent.forEach(
+              peer -> found.add(narrow(peer, "small packets arrive", "the MTU of the path")));
+          result.complete(found);
+        }
+      }
+    }
+
+    private Difference narrow(Peer peer, String arriving, String mtu) {
+      return new Difference(
+          "data path to node " + peer.name() + " at " + peer.address(),
+          "an MTU of " + needed,
+          arriving + ", but those of " + needed + " bytes are lost, so large answers hang",
+          "set the MTU of the nodes' interfaces to "
+              + mtu
+              + " and restart the nodes, or create all overlay networks with the option "
+              + MTU_OPTION
+              + " set to "
+              + mtu);
     }
   }
 

@@ -60,6 +60,8 @@ final class KernelPlaneSession {
   private static final Duration OBSTACLE_AFTER = Duration.ofSeconds(8);
   private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
+  private static final int VXLAN_OVERHEAD = 50;
+
   private final DataPathSocket path;
   private final Runnable enter;
   private final Loop loop;
@@ -285,7 +287,19 @@ final class KernelPlaneSession {
             kernel ->
                 probes()
                     .check()
+                    .thenCompose(
+                        paths ->
+                            paths.isEmpty() && !hindered.isDone()
+                                ? narrowPaths(made)
+                                : CompletableFuture.completedFuture(paths))
                     .thenApply(paths -> Stream.concat(kernel.stream(), paths.stream()).toList()));
+  }
+
+  /** A host that has lost its address has no MTU; the other checks report that. */
+  private CompletionStage<List<Difference>> narrowPaths(KernelNode made) {
+    return made.mtu()
+        .thenCompose(overlayMtu -> probes().checkPacketSize(overlayMtu + VXLAN_OVERHEAD))
+        .exceptionally(noInterface -> List.of());
   }
 
   List<PortProblem> portProblems() {

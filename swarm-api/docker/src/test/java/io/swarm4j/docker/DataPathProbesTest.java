@@ -3,6 +3,10 @@ package io.swarm4j.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -27,6 +31,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DataPathProbesTest {
   private final VirtualTime time = new VirtualTime(1);
@@ -35,6 +41,7 @@ class DataPathProbesTest {
   private final Map<String, DataPathProbes> reached = new HashMap<>();
   private final Set<String> blocked = new HashSet<>();
   private View view = View.EMPTY;
+  private int pathMtu = 9000;
 
   private NodeId add(String name, String dataPath, NodeState state) {
     NodeId id = new NodeId(1, nodes.size() + 1L);
@@ -68,7 +75,7 @@ class DataPathProbesTest {
           public void send(InetSocketAddress to, byte[] datagram) {
             String address = to.getAddress().getHostAddress();
             DataPathProbes receiver = reached.get(address);
-            if (receiver != null && !blocked.contains(address)) {
+            if (receiver != null && !blocked.contains(address) && datagram.length + 28 <= pathMtu) {
               loop.execute(() -> receiver.receive(ByteBuffer.wrap(datagram)));
             }
           }
@@ -148,5 +155,31 @@ class DataPathProbesTest {
     first.receive(ByteBuffer.allocate(3));
 
     assertThat(check(first)).singleElement().asString().startsWith("data path to node h2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1500, 0, ''",
+    "1499, 0, 'packets of 1450 bytes arrive, but those of 1500 bytes are lost'",
+    "1420, 0, packets of 1400 bytes arrive",
+    "1000, 0, small packets arrive",
+    "1420, 1400, ''"
+  })
+  void aPathThatLosesTheLargestPacketsOfOverlaysIsFound(int path, int option, String finding) {
+    NetworkSpec spec =
+        NetworkSpec.overlay("net")
+            .withOptions(Map.of("com.docker.network.driver.mtu", Integer.toString(option)));
+    nodes.add(new Network(new NetworkId(1, 1), Meta.NEW, spec, List.of(), 4097));
+    DataPathProbes first = node("h1", "10.0.0.1", "10.0.0.1");
+    node("h2", "10.0.0.2", "10.0.0.2");
+    pathMtu = path;
+    assertThat(check(first)).isEmpty();
+
+    CompletableFuture<List<Difference>> found = first.checkPacketSize(1500).toCompletableFuture();
+
+    assertThat(time.runUntil(found::isDone, Duration.ofMinutes(1))).isTrue();
+    assertThat(found.join())
+        .hasSize(finding.isEmpty() ? 0 : 1)
+        .allSatisfy(each -> assertThat(each.toString()).contains("h2", finding));
   }
 }
