@@ -10,6 +10,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
@@ -68,6 +69,7 @@ final class KernelPlaneSession {
   private final HostWatch host;
   private final HostSubnets hostSubnets = new HostSubnets();
   private final KernelPlane plane;
+  private final Ipv6HostPorts ipv6Ports;
   private final DockerRuntime runtime;
   private final AddressHolders holders = new AddressHolders();
   private final CompletableFuture<KernelNode> node = new CompletableFuture<>();
@@ -97,6 +99,8 @@ final class KernelPlaneSession {
             .build();
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
     host = new HostWatch(namespace, enter, plane, hostSubnets, path::check, time, name);
+    ipv6Ports =
+        new Ipv6HostPorts(name + "-ipv6", time, enter, path::local, () -> node.join().held());
     host.start();
     if (runtime.engine().isPodman()) {
       runtime.work().execute(this::enableForwarding);
@@ -166,6 +170,7 @@ final class KernelPlaneSession {
     Closeables.quietly(watch);
     Closeables.quietly(names);
     host.close();
+    ipv6Ports.close();
     path.close();
     loop.close();
   }
@@ -185,7 +190,7 @@ final class KernelPlaneSession {
     names = new KernelNameSockets(server, loop);
     probes = new DataPathProbes(id, states, path, loop);
     path.tell(probes()::receive, made::refresh);
-    loop.execute(() -> follow(made, start, states, feed));
+    loop.execute(() -> follow(id, made, start, states, feed));
     loop.schedule(WEAR_CHECK, this::watchForWear);
     node.complete(made);
   }
@@ -213,9 +218,11 @@ final class KernelPlaneSession {
             });
   }
 
-  private void follow(KernelNode made, View start, Supplier<View> states, ChangeFeed feed) {
+  private void follow(
+      NodeId id, KernelNode made, View start, Supplier<View> states, ChangeFeed feed) {
     holders.reset(start);
     made.reset(start);
+    ipv6Ports.follow(Ipv6HostPorts.portsOf(start, id));
     ChangeFeed.Listener kernel = made.listener(() -> {});
     watch =
         feed.follow(
@@ -226,11 +233,19 @@ final class KernelPlaneSession {
               public void changed(Commit commit, List<Change> changes) {
                 holders.apply(commit.changes());
                 kernel.changed(commit, changes);
+                if (commit.changes().stream()
+                    .anyMatch(
+                        change ->
+                            change.latest() instanceof Service
+                                || (change.latest() instanceof Task task
+                                    && id.equals(task.nodeId())))) {
+                  ipv6Ports.follow(Ipv6HostPorts.portsOf(commit.after(), id));
+                }
               }
 
               @Override
               public void lost(long revision) {
-                follow(made, states.get(), states, feed);
+                follow(id, made, states.get(), states, feed);
               }
             });
   }

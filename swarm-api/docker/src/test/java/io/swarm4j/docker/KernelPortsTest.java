@@ -70,6 +70,34 @@ class KernelPortsTest extends OnKernelPlane {
   }
 
   @Test
+  void portInHostModeIsOpenOnIpv6AndOnIpv4() {
+    run(web("six").withEndpoint(publish(PortSpec.host(5021, 80))));
+    Host host = host(swarm.view().node(running("six").get(0).nodeId()));
+    List<String> request =
+        List.of(
+            "nsenter",
+            "--net=" + host.network(),
+            "curl",
+            "-sSg",
+            "--noproxy",
+            "*",
+            "-m",
+            "5",
+            "--retry",
+            "30",
+            "--retry-all-errors",
+            "--retry-delay",
+            "1",
+            "http://[::1]:5021/");
+    try {
+      assertThat(DockerHosts.run(request)).isEqualTo("six-1");
+      assertThat(get(host, 5021)).isEqualTo("six-1");
+    } finally {
+      remove("six");
+    }
+  }
+
+  @Test
   @Feature("Q06")
   void aGlobalServiceShowsTheFiguresOfEachNodeUnderItsName() {
     ServiceSpec meter = web("meter");
