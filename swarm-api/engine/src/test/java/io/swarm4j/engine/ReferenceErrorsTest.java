@@ -203,7 +203,9 @@ class ReferenceErrorsTest {
             "/secrets/" + id + "/update?version=" + version,
             "{\"Name\":\"sec\",\"Data\":\"b3RoZXI=\"}"),
         400,
-        INVALID + "only updates to Labels are allowed");
+        INVALID
+            + "only updates to Labels are allowed; to change the content, create it under a new name"
+            + " such as NAME_v2 (the key name in a stack file), or add a version with rotate in the Java API");
     refused(
         fixture.post(
             "/secrets/" + id + "/update?version=" + version,

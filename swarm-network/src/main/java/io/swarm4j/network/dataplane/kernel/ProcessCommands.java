@@ -44,8 +44,7 @@ final class ProcessCommands implements CommandRunner {
     try {
       return Subprocess.start(builder);
     } catch (IOException e) {
-      throw new KernelException(
-          "cannot run " + text(command) + "; install the program, and run the node as root", e);
+      throw new KernelException("cannot run " + text(command) + ": " + remedy(e), e);
     }
   }
 
@@ -56,5 +55,16 @@ final class ProcessCommands implements CommandRunner {
   static String shorten(String output) {
     String text = output.strip();
     return text.length() <= MAX_COMPLAINT ? text : text.substring(0, MAX_COMPLAINT) + " …";
+  }
+
+  /** Returns the remedy for the error number that the JDK writes into its message. */
+  static String remedy(IOException failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (message.matches("(?s).*(error[=:] ?2[34]\\b|Too many open files).*")) {
+      return "too many files are open; raise the limit on open files (LimitNOFILE in systemd)";
+    } else if (message.matches("(?s).*error[=:] ?1[12]\\b.*")) {
+      return "the host cannot start another process; free memory, or raise the limit on processes";
+    }
+    return "install it, and run as root";
   }
 }

@@ -148,7 +148,9 @@ public final class PayloadRoutes {
   private static void requireOnlyLabels(boolean onlyLabels) {
     if (!onlyLabels) {
       throw new ApiException(
-          400, "rpc error: code = InvalidArgument desc = only updates to Labels are allowed");
+          400,
+          "rpc error: code = InvalidArgument desc = only updates to Labels are allowed; to change"
+              + " the content, create it under a new name such as NAME_v2 (the key name in a stack file), or add a version with rotate in the Java API");
     }
   }
 
