@@ -52,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestrictedTest {
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -121,6 +122,10 @@ class RestrictedTest {
           ulimits: {nofile: -1}                                  | ulimits[0]
           oom_score_adj: -500                                    | oomScoreAdj
           logging: {driver: syslog}                              | task.logDriver
+          logging: {driver: json-file}                           | task.logDriver
+          logging: {options: {max-size: 200m, max-file: "3"}}    | task.logDriver
+          logging: {options: {max-size: 1m, tag: x}}             | task.logDriver
+          logging: {driver: syslog, options: {max-size: 1m}}     | task.logDriver
           dns: [127.0.0.1]                                       | dns.nameservers[0]
           stop_grace_period: 1000h                               | stopGracePeriod
           hostname: '{{.Node.Hostname}}'                         | container.hostname
@@ -364,5 +369,20 @@ class RestrictedTest {
             () -> acme.services().rollbackTo("web", 1))
         .forEach(each -> assertThatThrownBy(each::run).hasMessageContaining("mounts[0].type"));
     assertThat(acme.services().get("web").spec().task().container().mounts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cap_drop: [ALL], cap_add: [NET_BIND_SERVICE]",
+        "logging: {options: {max-size: 10m}}",
+        "logging: {driver: json-file, options: {max-size: 100m, max-file: '3'}}"
+      })
+  void harmlessSettingsOfCommonStackFilesAreAllowed(String keys) {
+    Swarm acme = scope(Admission.restricted());
+
+    acme.stacks().deployText("services: {web: {image: nginx, " + keys + "}}", SHOP);
+
+    assertThat(acme.services().list()).hasSize(1);
   }
 }

@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -99,6 +100,12 @@ final class RestrictedFields {
   private static final Pattern TMPFS_OPTION =
       Pattern.compile("(no)?exec|nosuid|nodev|noatime|(uid|gid|mode)=[0-9]+");
   private static final Pattern NO_NEW_PRIVILEGES = Pattern.compile("no-new-privileges([=:]true)?");
+
+  /** Containers have this capability by default. Stack files add it back after dropping all. */
+  private static final Pattern BIND_CAPABILITY = Pattern.compile("(?i)(CAP_)?NET_BIND_SERVICE");
+
+  private static final Pattern LOG_SIZE = Pattern.compile("(?i)([1-9]\\d{0,8})([km]?)b?");
+  private static final long MAX_LOG_BYTES = 500L << 20;
 
   private static final String NO_NODE = "no placeholders that refer to .Node";
   private static final String NO_SETTINGS = "no labels that are reserved for the swarm's settings";
@@ -156,7 +163,12 @@ final class RestrictedFields {
         .closed(PortSpec.class, "bind", "no address of the host")
         .open(TaskSpec.class, "container resources restart placement networks dependsOn")
         .open(TaskSpec.class, "forceUpdate")
-        .closed(TaskSpec.class, "logDriver", "no log driver and no options for one")
+        .when(
+            TaskSpec.class,
+            "logDriver",
+            TaskSpec.LogDriver.class,
+            RestrictedFields::isBoundedLocalLog,
+            "only the log drivers json-file and local, with the option max-size and optionally max-file, for at most 500m in all")
         .open(TaskSpec.LogDriver.class, "name options")
         .open(ResourceRequirements.class, "limits reservations memorySwappiness")
         .when(ResourceRequirements.class, "swapBytes", Long.class, swap -> swap == 0, "no swap")
@@ -226,7 +238,12 @@ final class RestrictedFields {
         .closed(ContainerSpec.DnsConfig.class, "nameservers", "the swarm's name servers")
         .open(ContainerSpec.DnsConfig.class, "search options")
         .closed(Privileges.class, "privileged", "no privileged mode")
-        .closed(Privileges.class, "capabilitiesAdd", "no added capabilities")
+        .when(
+            Privileges.class,
+            "capabilitiesAdd",
+            String.class,
+            BIND_CAPABILITY.asMatchPredicate(),
+            "no added capabilities except NET_BIND_SERVICE")
         .closed(Privileges.class, "devices", "no devices")
         .open(Privileges.class, "capabilitiesDrop")
         .when(
@@ -413,6 +430,21 @@ final class RestrictedFields {
     String key = label.getKey().toString();
     Duration drain = ServiceBalancing.orDefault(Map.of(key, label.getValue().toString())).drain();
     return OWN_SETTING.matcher(key).matches() && drain.compareTo(MAX_STOP) <= 0;
+  }
+
+  /** Checks whether a log stays in files of the node, and cannot fill its disk. */
+  private static boolean isBoundedLocalLog(TaskSpec.LogDriver log) {
+    Matcher size = LOG_SIZE.matcher(log.options().getOrDefault("max-size", ""));
+    String files =
+        log.options().getOrDefault("max-file", log.name().equals("json-file") ? "1" : "5");
+    if (!Set.of("", "json-file", "local").contains(log.name())
+        || !Set.of("max-size", "max-file").containsAll(log.options().keySet())
+        || !size.matches()
+        || !files.matches("[1-9]\\d?")) {
+      return false;
+    }
+    int shift = size.group(2).isEmpty() ? 0 : size.group(2).equalsIgnoreCase("k") ? 10 : 20;
+    return (Long.parseLong(size.group(1)) << shift) * Integer.parseInt(files) <= MAX_LOG_BYTES;
   }
 
   private static boolean isPlainListing(List<String> command) {
