@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
+  /** A container that cannot be removed holds up other tasks for at most this long. */
+  private static final Duration MAX_WAIT_FOR_WRITER = Duration.ofMinutes(1);
+
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
@@ -62,11 +66,14 @@ public final class Agent implements AutoCloseable {
   private NodeDescription described = NodeDescription.UNKNOWN;
   private volatile boolean expelled;
 
+  /** The number of running tasks that the leader does not know, and that are being removed. */
+  private int unknownWriters;
+
   /**
-   * Creates an agent, which does nothing until {@link #start()} is called.
+   * Makes an agent; {@link #start()} lets it begin.
    *
-   * @param address the node's address, at which its tasks and published ports are reached
-   * @param names the resolver with which tasks look up services by name
+   * @param address address of the node under which its tasks and published ports are reached
+   * @param names how tasks find services by name
    */
   public Agent(
       NodeId node,
@@ -209,7 +216,8 @@ public final class Agent implements AutoCloseable {
    * after the next acknowledged heartbeat.
    */
   boolean admit(TaskRun run) {
-    return fencing.admit(run, connection.hasAssignments());
+    return !(unknownWriters > 0 && run.keepsLocalData())
+        && fencing.admit(run, connection.hasAssignments());
   }
 
   @Nullable StopCause expiry(TaskRun run) {
@@ -244,14 +252,20 @@ public final class Agent implements AutoCloseable {
 
   private final class SessionListener implements ManagerConnection.Listener {
     @Override
-    public ToManager.Register registration() {
+    public ToManager.Register registration(@Nullable List<Volumes.Held> volumes) {
       described = description();
       listener.described(described);
       reporter.describe(null);
       List<TaskId> live =
           runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
       return new ToManager.Register(
-          node, described, address, new ToManager.Inventory(live), meter.remembered(), loop.now());
+          node,
+          described,
+          address,
+          new ToManager.Inventory(live),
+          meter.remembered(),
+          loop.now(),
+          volumes);
     }
 
     @Override
@@ -376,8 +390,35 @@ public final class Agent implements AutoCloseable {
     listener.removed(id);
     if (run != null) {
       fencing.release(run);
-      run.remove();
+      boolean mayWrite = run.mayWriteLocalData();
+      CompletionStage<?> removed = run.remove();
+      if (mayWrite) {
+        holdBackWritersUntil(removed);
+      }
     }
+  }
+
+  /**
+   * Starts no task with a local volume until a container is gone. After a restore, or after this
+   * machine has joined again, the leader does not know the task that still writes to a volume here,
+   * so it cannot make the next task of that slot wait.
+   */
+  private void holdBackWritersUntil(CompletionStage<?> removed) {
+    unknownWriters++;
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    Timer limit = loop.schedule(MAX_WAIT_FOR_WRITER, () -> over.complete(false));
+    removed.whenComplete((done, failure) -> over.complete(true));
+    var unused =
+        over.thenRunAsync(
+            () -> {
+              limit.cancel();
+              if (--unknownWriters == 0) {
+                List.copyOf(runs.values()).stream()
+                    .filter(run -> run.isLive() && run.keepsLocalData())
+                    .forEach(TaskRun::advance);
+              }
+            },
+            loop);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class ManagerConnection {
   /** Connects the session to the rest of the agent. The methods are called on the agent's loop. */
   interface Listener {
     /** Returns the registration message with which the node requests a new session. */
-    ToManager.Register registration();
+    ToManager.Register registration(@Nullable List<Volumes.Held> volumes);
 
     /** Called when the leader has opened a session. */
     void opened(long session, Managers.Link link);
@@ -63,6 +64,7 @@ final class ManagerConnection {
   private final NodeId node;
   private final Runtime runtime;
   private final VolumeDeleter deleter;
+  private final VolumeInventory volumes;
   private final Loop loop;
   private final Backoff backoff;
   private final Managers managers;
@@ -96,6 +98,7 @@ final class ManagerConnection {
     this.node = node;
     this.runtime = runtime;
     this.deleter = new VolumeDeleter(runtime, loop);
+    this.volumes = new VolumeInventory(runtime, loop);
     this.loop = loop;
     this.backoff = new Backoff(chance);
     this.managers = managers;
@@ -145,8 +148,11 @@ final class ManagerConnection {
    * registration.
    */
   void recovered() {
-    recovered = true;
-    connect();
+    volumes.begin(
+        () -> {
+          recovered = true;
+          connect();
+        });
   }
 
   private void connect() {
@@ -206,7 +212,7 @@ final class ManagerConnection {
 
   private ToManager register() {
     asked = MonotonicTime.now(loop);
-    return listener.registration();
+    return listener.registration(volumes.forRegistration());
   }
 
   private void connectionClosed(long which, MonotonicTime begun) {
@@ -286,6 +292,7 @@ final class ManagerConnection {
       unansweredBeats = 0;
       backoff.spreadOver(heard.spread());
       deleter.handle(heard.deletions());
+      volumes.confirm();
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
@@ -387,7 +394,12 @@ final class ManagerConnection {
     }
     open.send(
         new ToManager.Heartbeat(
-            session, stamp(MonotonicTime.now(loop)), closing, loop.now(), deleter.done()));
+            session,
+            stamp(MonotonicTime.now(loop)),
+            closing,
+            loop.now(),
+            deleter.done(),
+            volumes.forHeartbeat(!deleter.done().isEmpty())));
     planBeat(timing.heartbeatRetry());
     listener.heartbeatSent();
   }

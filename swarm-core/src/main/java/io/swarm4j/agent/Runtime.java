@@ -72,11 +72,26 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Deletes a named volume and its data. The returned stage also completes normally if the volume
-   * does not exist. If the stage fails, the agent calls this method again.
+   * Lists the named local volumes of all scopes on this node. The swarm uses the list to find the
+   * data of a machine that has joined again under a new node id. It is requested before the node
+   * registers, and about once a minute afterwards. By default it has the {@link #volumes()} of the
+   * default scope.
    *
-   * @param scope the volume's scope, or null for the default scope
-   * @param name the volume's name, or an empty string for all volumes of a named scope
+   * @since 0.5.0
+   */
+  default CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return volumes()
+        .list()
+        .thenApply(
+            all -> all.stream().map(volume -> new Volumes.Held(null, volume.name())).toList());
+  }
+
+  /**
+   * Deletes a named volume with its data; completes normally if there is none. After a failure it
+   * is called again.
+   *
+   * @param scope null for the default scope
+   * @param name empty for all volumes of a named scope
    */
   default CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return scope == null ? volumes().remove(name) : CompletableFuture.completedFuture(false);

@@ -3,6 +3,7 @@ package io.swarm4j.agent;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -446,22 +447,36 @@ final class TaskRun {
   }
 
   /** Abandons the task and removes its container with all of its resources. */
-  void remove() {
+  CompletionStage<?> remove() {
     abandon();
-    if (container != null) {
-      container
-          .remove()
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  LOG.warn(
-                      "the removal of task {} failed and may have left something behind, such as"
-                          + " its container or files",
-                      id,
-                      failure);
-                }
-              });
+    if (container == null) {
+      return CompletableFuture.completedFuture(null);
     }
+    return container
+        .remove()
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "the removal of task {} failed and may have left something behind, such as"
+                        + " its container or files",
+                    id,
+                    failure);
+              }
+            });
+  }
+
+  /** Checks whether the task mounts a named local volume. */
+  boolean keepsLocalData() {
+    return assignment != null
+        && assignment.service().task().container().mounts().stream().anyMatch(Mount::isLocalData);
+  }
+
+  /** Checks whether the task may be writing to a volume. The mounts of a found task are unknown. */
+  boolean mayWriteLocalData() {
+    return !isOver()
+        && status.state().isAfter(TaskState.READY)
+        && (assignment == null || keepsLocalData());
   }
 
   /**

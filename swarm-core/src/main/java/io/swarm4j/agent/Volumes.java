@@ -1,10 +1,12 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.model.ScopeId;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The named volumes that a runtime stores on its node. Volumes outlive the tasks that use them.
@@ -42,4 +44,13 @@ public interface Volumes {
    * @param place the directory that contains the volume's files
    */
   record Volume(String name, Path place, Instant createdAt) {}
+
+  /**
+   * A named volume that a node holds, as {@link Runtime#heldVolumes} reports it.
+   *
+   * @param scope the scope that the volume belongs to; null for the default scope
+   * @param name the name by which services mount it
+   * @since 0.5.0
+   */
+  record Held(@Nullable ScopeId scope, String name) {}
 }

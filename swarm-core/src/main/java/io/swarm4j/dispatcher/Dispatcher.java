@@ -24,6 +24,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.volume.internal.UnrecordedVolumes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -282,6 +283,9 @@ public final class Dispatcher implements Reconciler {
             .withStatus(new NodeStatus(NodeState.READY, "", register.address(), since));
     if (status.state() != NodeState.READY || !ready.equals(node)) {
       tx.put(ready);
+    }
+    if (register.volumes() != null) {
+      UnrecordedVolumes.report(tx, node.id(), register.volumes());
     }
     if (register.inventory() != null) {
       StatusMerge.markMissing(tx, node, register.inventory());

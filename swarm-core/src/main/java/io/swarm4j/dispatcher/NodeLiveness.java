@@ -1,5 +1,6 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.VolumeDeletion;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
@@ -21,6 +22,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.volume.internal.UnrecordedVolumes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -119,6 +121,10 @@ final class NodeLiveness {
               PendingDeletions.of(tx, session.node).stream()
                   .filter(deletion -> beat.deleted().contains(order(deletion)))
                   .forEach(deletion -> tx.delete(deletion.id())));
+    }
+    List<Volumes.Held> volumes = beat.volumes();
+    if (volumes != null) {
+      write(tx -> UnrecordedVolumes.report(tx, session.node, volumes));
     }
     if (beat.closing() && !session.closing) {
       session.closing = true;

@@ -93,8 +93,8 @@ public record MovePolicy(
      */
     PREFERS,
     /**
-     * The task waits until the volume's node can run it. If that node is removed from the swarm,
-     * the task may start on any node.
+     * The task runs on that node or waits. {@link ScopePolicy#awaitsRemovedNodes} decides whether
+     * it keeps waiting when the operator removes the node.
      */
     REQUIRES
   }

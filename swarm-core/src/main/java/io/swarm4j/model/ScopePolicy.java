@@ -5,30 +5,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's rules for the services of tenants, such as the ports and images that they may use.
- *
- * <p>An empty or null component is inherited. The policy of a {@link Scope} inherits from the
- * {@linkplain ClusterSpec#scopePolicy() swarm's policy}, which inherits from the built-in defaults.
- * The restricted admission profile enforces all components except {@code localData} when a spec is
- * stored. See {@code docs/admission.md} in the manual.
+ * What the operator allows the services of scopes. A part that is empty is inherited: that of a
+ * {@link Scope} from the {@linkplain ClusterSpec#scopePolicy swarm's}, and that from the defaults.
+ * The restricted profile applies all parts but {@code localData}, when a spec is stored.
  *
  * @param ports the ports that a service may choose to publish, each a number or a range such as
  *     {@code 8000-8999}
- * @param images the patterns for the images that may run. A pattern is a repository such as {@code
- *     nginx}, a repository with a tag or digest, a prefix such as {@code registry.example.com/*},
- *     or a single asterisk for any image
- * @param nodes the placement constraints that are added to every service
- * @param constraints the keys that a service may use in its own constraints, such as {@code
- *     node.labels.zone}. A trailing asterisk matches any suffix
- * @param localData the default for services that do not set the label {@code
- *     swarm4j.moves.local-data}, or null to inherit it
+ * @param images the images that may run: a repository such as {@code nginx}, one with a tag or
+ *     digest, or all below a registry or path, as in {@code registry.example.com/*}; {@code *} for
+ *     any
+ * @param nodes constraints that are added to each service
+ * @param constraints the keys that a service's own constraints may have, such as {@code
+ *     node.labels.zone}; a {@code *} at the end stands for any text
+ * @param localData for services that do not have the label {@code swarm4j.moves.local-data}
+ * @param awaitsRemovedNodes whether a task that requires its data keeps waiting after the operator
+ *     has removed the node with that data, until the volume is released; null inherits the value.
+ *     The default is true for scopes that were created with version 0.5.0 or later. The swarm's own
+ *     value also applies to the default scope
+ * @param checksImages whether managers ask registries on behalf of the scope, and whether its tasks
+ *     need a successful pull of their own before they may run an image that a node has pulled for
+ *     others; null inherits the value. The default is true for scopes that were created with
+ *     version 0.5.0 or later
  */
 public record ScopePolicy(
     List<String> ports,
     List<String> images,
     List<Constraint> nodes,
     List<String> constraints,
-    @Nullable LocalData localData) {
+    @Nullable LocalData localData,
+    @SinceLevel(5) @Nullable Boolean awaitsRemovedNodes,
+    @SinceLevel(5) @Nullable Boolean checksImages) {
   /** The empty policy, which inherits all its settings. */
   public static final ScopePolicy NONE =
       new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null);
@@ -75,6 +81,16 @@ public record ScopePolicy(
     check.orThrow();
   }
 
+  /** Creates a policy that inherits {@code awaitsRemovedNodes} and {@code checksImages}. */
+  public ScopePolicy(
+      List<String> ports,
+      List<String> images,
+      List<Constraint> nodes,
+      List<String> constraints,
+      @Nullable LocalData localData) {
+    this(ports, images, nodes, constraints, localData, null, null);
+  }
+
   private static boolean isRange(String text) {
     return text.matches("[1-9][0-9]{0,4}(-[1-9][0-9]{0,4})?")
         && first(text) <= last(text)
@@ -106,7 +122,8 @@ public record ScopePolicy(
    * @throws InvalidSpecException if a range is malformed
    */
   public ScopePolicy withPorts(String... ranges) {
-    return new ScopePolicy(List.of(ranges), images, nodes, constraints, localData);
+    return new ScopePolicy(
+        List.of(ranges), images, nodes, constraints, localData, awaitsRemovedNodes, checksImages);
   }
 
   /**
@@ -116,7 +133,8 @@ public record ScopePolicy(
    * @throws InvalidSpecException if a pattern is malformed
    */
   public ScopePolicy withImages(String... patterns) {
-    return new ScopePolicy(ports, List.of(patterns), nodes, constraints, localData);
+    return new ScopePolicy(
+        ports, List.of(patterns), nodes, constraints, localData, awaitsRemovedNodes, checksImages);
   }
 
   /**
@@ -127,7 +145,13 @@ public record ScopePolicy(
    */
   public ScopePolicy withNodes(String... expressions) {
     return new ScopePolicy(
-        ports, images, Constraint.parseAll(List.of(expressions)), constraints, localData);
+        ports,
+        images,
+        Constraint.parseAll(List.of(expressions)),
+        constraints,
+        localData,
+        awaitsRemovedNodes,
+        checksImages);
   }
 
   /**
@@ -137,7 +161,8 @@ public record ScopePolicy(
    * @throws InvalidSpecException if a key is not a node attribute or a pattern for node attributes
    */
   public ScopePolicy withConstraints(String... keys) {
-    return new ScopePolicy(ports, images, nodes, List.of(keys), localData);
+    return new ScopePolicy(
+        ports, images, nodes, List.of(keys), localData, awaitsRemovedNodes, checksImages);
   }
 
   /**
@@ -147,6 +172,28 @@ public record ScopePolicy(
    *     inherit the setting
    */
   public ScopePolicy withLocalData(@Nullable LocalData newLocalData) {
-    return new ScopePolicy(ports, images, nodes, constraints, newLocalData);
+    return new ScopePolicy(
+        ports, images, nodes, constraints, newLocalData, awaitsRemovedNodes, checksImages);
+  }
+
+  /**
+   * Returns a copy that says whether tasks wait for the data on a removed node.
+   *
+   * @param awaits null to inherit the value
+   * @since 0.5.0
+   */
+  public ScopePolicy withAwaitsRemovedNodes(@Nullable Boolean awaits) {
+    return new ScopePolicy(ports, images, nodes, constraints, localData, awaits, checksImages);
+  }
+
+  /**
+   * Returns a copy that says whether the scope's images are checked with their registries.
+   *
+   * @param checks null to inherit the value
+   * @since 0.5.0
+   */
+  public ScopePolicy withChecksImages(@Nullable Boolean checks) {
+    return new ScopePolicy(
+        ports, images, nodes, constraints, localData, awaitsRemovedNodes, checks);
   }
 }

@@ -16,6 +16,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -111,7 +112,8 @@ final class LostNodes {
     }
     Node node = tx.node(task.nodeId());
     return node == null
-        || (node.mustBeEmpty()
+        ? VolumeHomes.removedHome(tx, task).isEmpty()
+        : (node.mustBeEmpty()
             && !task.state().isBefore(TaskState.ASSIGNED)
             && !GuestServices.isGuest(tx.specOf(task)));
   }

@@ -17,6 +17,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -68,6 +69,7 @@ final class VolumeKeeper implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    UnrecordedVolumes.adoptAll(tx);
     for (Service service : tx.services()) {
       if (VolumeHomes.isEverKept(service)) {
         services.add(service.id());
@@ -102,8 +104,11 @@ final class VolumeKeeper implements Reconciler {
           VolumeClaims.adopt(tx);
         }
       } else if (change.after() == null && change.before() instanceof Node node) {
+        UnrecordedVolumes.nodeRemoved(tx, node);
         VolumeClaims.nodeRemoved(tx, node.id());
         PendingDeletions.of(tx, node.id()).forEach(deletion -> tx.delete(deletion.id()));
+      } else if (change.after() instanceof Node node) {
+        adoptFromIfDown(tx, node);
       } else {
         homesChanged |= change.latest() instanceof Volume || change.latest() instanceof Scope;
       }
@@ -123,9 +128,19 @@ final class VolumeKeeper implements Reconciler {
 
   private void taskChanged(Transaction tx, @Nullable Task before, Task task) {
     noteWaiting(task);
+    if (!task.isDesiredAlive() && task.nodeId() != null) {
+      adoptFromIfDown(tx, tx.node(task.nodeId()));
+    }
     if (VolumeCatalog.isStored(tx) && VolumeClaims.hasStarted(task) && tx.task(task.id()) != null) {
       boolean isNews = before == null || !VolumeClaims.hasStarted(before);
       VolumeClaims.follow(tx, task.serviceId(), task.slot(), isNews ? task : null);
+    }
+  }
+
+  /** The machine of a node that is down may have joined again under a new id. */
+  private static void adoptFromIfDown(Transaction tx, @Nullable Node node) {
+    if (node != null && node.status().state() == Node.NodeState.DOWN) {
+      UnrecordedVolumes.adopt(tx, node.hostname());
     }
   }
 
@@ -162,7 +177,7 @@ final class VolumeKeeper implements Reconciler {
     }
     if (task.nodeId() == null) {
       tx.put(task.withNodeId(Objects.requireNonNull(home)));
-    } else if (home != null || waitsInVain(tx, task)) {
+    } else if (home != null || tx.node(task.nodeId()) == null || waitsInVain(tx, task)) {
       restarts.restart(tx, service, task, UNBOUND, "");
     }
   }

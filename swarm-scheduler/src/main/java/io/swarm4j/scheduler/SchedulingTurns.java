@@ -123,7 +123,10 @@ final class SchedulingTurns {
       assign(group, task, node, model.settle(group, slot, id), CONFIRMED, tx);
     } else {
       Reason.NoSuitableNode reason = model.checks.refusalOf(check);
-      explain(task, refusal(group, task, node, tx) + Refusals.bareText(reason), reason, tx);
+      String removed = group.keepsData ? VolumeHomes.removedHome(tx, task) : "";
+      String why =
+          removed.isEmpty() ? refusal(group, task, node, tx) + Refusals.bareText(reason) : removed;
+      explain(task, why, reason, tx);
       backlog.refused(task, node, group);
     }
   }
@@ -209,7 +212,7 @@ final class SchedulingTurns {
    * the {@link NodeTable}. Returns -1 if there is no such node, or a filter rejects it.
    */
   private int takeHome(TaskGroup group, Task task, Transaction tx) {
-    NodeId home = VolumeHomes.home(tx, task);
+    NodeId home = VolumeHomes.preferred(tx, task);
     int slot = home == null ? -1 : model.nodes.slotOf(home);
     model.rulesFor(group);
     if (slot < 0 || model.checks.firstRefusal(group, slot) != Checks.PASS) {

@@ -3,6 +3,7 @@ package io.swarm4j.docker;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
@@ -28,6 +29,11 @@ record ClosingRuntime(
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return runtime.deleteVolumes(scope, name);
+  }
+
+  @Override
+  public CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return runtime.heldVolumes();
   }
 
   @Override

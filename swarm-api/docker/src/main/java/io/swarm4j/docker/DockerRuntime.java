@@ -10,6 +10,7 @@ import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.GuestServices;
@@ -178,6 +179,11 @@ public final class DockerRuntime implements Runtime {
           EngineVolumes.delete(engine, owner, scope, name);
           return true;
         });
+  }
+
+  @Override
+  public CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return work.call(() -> EngineVolumes.held(engine));
   }
 
   @Override

@@ -3,13 +3,51 @@ package io.swarm4j.docker;
 import com.github.dockerjava.api.command.InspectVolumeResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
+import io.swarm4j.agent.Volumes;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.ScopeId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes volumes from a container engine. The methods block. */
 final class EngineVolumes {
+  /**
+   * The name that {@link ContainerMounts} gives the volume of a scope. The labels are not
+   * consulted, because a volume that an operator has restored from a copy lacks them.
+   */
+  private static final Pattern SCOPED = Pattern.compile("[a-z0-9-]+_([a-z0-9]{25})_(.+)");
+
+  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+
   private EngineVolumes() {}
+
+  /** Lists the named local volumes, each with its scope and the name that it has in that scope. */
+  static List<Volumes.Held> held(EngineConnection engine) {
+    List<InspectVolumeResponse> found =
+        engine.calls().listVolumesCmd().withFilter("driver", List.of("local")).exec().getVolumes();
+    List<Volumes.Held> held = new ArrayList<>();
+    for (InspectVolumeResponse volume : found == null ? List.<InspectVolumeResponse>of() : found) {
+      Matcher scoped = SCOPED.matcher(volume.getName());
+      ScopeId scope = scoped.matches() ? scopeId(scoped.group(1)) : null;
+      if (scope != null) {
+        held.add(new Volumes.Held(scope, scoped.group(2)));
+      } else if (!ANONYMOUS.matcher(volume.getName()).matches()) {
+        held.add(new Volumes.Held(null, volume.getName()));
+      }
+    }
+    return held;
+  }
+
+  private static @Nullable ScopeId scopeId(String text) {
+    try {
+      return ScopeId.parse(text);
+    } catch (InvalidSpecException onlyLooksLikeOne) {
+      return null;
+    }
+  }
 
   /**
    * Deletes a volume. If {@code scope} is not null and {@code name} is empty, deletes all volumes

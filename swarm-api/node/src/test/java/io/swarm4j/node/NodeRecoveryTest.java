@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Convergence;
 import io.swarm4j.Swarm;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;
@@ -22,16 +27,20 @@ import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
 import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +48,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the recovery procedures after a majority of the managers, or all of them, have been lost.
@@ -100,6 +111,74 @@ class NodeRecoveryTest {
     assertThatThrownBy(() -> nodes.builder("m1").forceNewCluster(plan))
         .as("it runs")
         .hasMessageContaining("in use");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "force"})
+  void aTaskWaitsForTheDataOnAFormerManagerUntilThatMachineHasJoinedAgain(String way)
+      throws IOException {
+    SwarmNode first = nodes.own(withVolumes("m1", List.of()).start());
+    first.init();
+    SwarmNode second = nodes.own(withVolumes("x2", List.of()).start());
+    second.join(first.joinToken(NodeRole.MANAGER), first.address(), NodeRole.MANAGER);
+    ServiceSpec db =
+        ServiceSpec.of("db", "db").withLabels(Map.of("swarm4j.moves.local-data", "requires"));
+    first.swarm().nodes().availability("m1", Node.Availability.PAUSE);
+    first
+        .swarm()
+        .services()
+        .create(
+            db.withTask(
+                db.task()
+                    .withContainer(
+                        db.task().container().withMounts(List.of(Mount.volume("data", "/data"))))));
+    first.swarm().services().awaitConverged("db", TestNodes.LIMIT);
+    first.swarm().nodes().availability("m1", Node.Availability.ACTIVE);
+    String key = first.backup(root.resolve("backup"));
+    second.close();
+    first.close();
+    Files.move(root.resolve("x2"), root.resolve("lost"));
+
+    SwarmNode recovered =
+        nodes.own(
+            way.equals("restore")
+                ? withVolumes("n1", List.of()).restore(root.resolve("backup"), key)
+                : withVolumes("m1", List.of()).forceNewCluster(nodes.builder("m1").planRecovery()));
+
+    Swarm swarm = recovered.swarm();
+    assertThat(
+            swarm.await(
+                view ->
+                    view.tasks().stream()
+                        .anyMatch(
+                            task -> task.status().err().contains("node x2, which was removed")),
+                TestNodes.LIMIT))
+        .isTrue();
+    SwarmNode returned =
+        nodes.own(withVolumes("x2", List.of(new Volumes.Held(null, "data"))).start());
+    returned.join(recovered.joinToken(NodeRole.WORKER), recovered.address(), NodeRole.WORKER);
+    swarm.services().awaitConverged("db", TestNodes.LIMIT);
+    assertThat(swarm.view().tasks())
+        .filteredOn(Task::isDesiredAlive)
+        .extracting(Task::nodeId)
+        .containsExactly(returned.id());
+  }
+
+  private SwarmNodeBuilder withVolumes(String name, List<Volumes.Held> held) {
+    return nodes
+        .builder(name)
+        .runtime(
+            (node, time, loop) -> {
+              Runtime runtime = SimulatedRuntime.instant(loop, time.newChance());
+              return (Runtime)
+                  Proxy.newProxyInstance(
+                      Runtime.class.getClassLoader(),
+                      new Class<?>[] {Runtime.class},
+                      (proxy, method, arguments) ->
+                          method.getName().equals("heldVolumes")
+                              ? CompletableFuture.completedFuture(held)
+                              : method.invoke(runtime, arguments));
+            });
   }
 
   private NodeCredentials credentialsIn(String name) {

@@ -1,7 +1,9 @@
 package io.swarm4j.process;
 
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.OwnedFolders;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
@@ -164,7 +166,31 @@ final class DataDirectory implements AutoCloseable {
     return root.resolve("volumes");
   }
 
-  /** Returns the marker string that identifies the processes of the task on this machine. */
+  /** Lists the volumes of all scopes. */
+  List<Volumes.Held> heldVolumes() throws IOException {
+    List<Volumes.Held> held = new ArrayList<>();
+    folderNames(volumes()).forEach(name -> held.add(new Volumes.Held(null, name)));
+    for (String id : folderNames(root.resolve("scopes"))) {
+      try {
+        ScopeId scope = ScopeId.parse(id);
+        folderNames(volumes(scope)).forEach(name -> held.add(new Volumes.Held(scope, name)));
+      } catch (InvalidSpecException foreign) {
+        LOG.debug("The folder {} does not belong to a scope.", id, foreign);
+      }
+    }
+    return held;
+  }
+
+  private static List<String> folderNames(Path parent) throws IOException {
+    return Files.isDirectory(parent)
+        ? entries(parent, Set.of()).stream()
+            .filter(Files::isDirectory)
+            .map(folder -> folder.getFileName().toString())
+            .toList()
+        : List.of();
+  }
+
+  /** The mark of a task's processes. */
   String mark(TaskId task) {
     return identity + "." + task;
   }

@@ -140,6 +140,11 @@ public final class ProcessRuntime implements Runtime {
   }
 
   @Override
+  public CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return work.call(data::heldVolumes);
+  }
+
+  @Override
   public NodeDescription describe() {
     return description;
   }

@@ -105,8 +105,9 @@ final class ScopeCommand {
               description =
                   "Sets one part of the policy, and can be repeated. Examples of the parts are"
                       + " ports=80,8000-8999, images=registry.example.com/*,"
-                      + " nodes=node.role==worker, constraints=node.labels.zone and"
-                      + " local-data=requires. An empty value resets the part to the inherited or"
+                      + " nodes=node.role==worker, constraints=node.labels.zone,"
+                      + " local-data=requires, await-removed-nodes=true and check-images=true."
+                      + " An empty value resets the part to the inherited or"
                       + " default value.")
           @Nullable List<String> settings) {
     List<String> query = new ArrayList<>();

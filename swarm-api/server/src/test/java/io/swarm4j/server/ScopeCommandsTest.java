@@ -74,11 +74,14 @@ class ScopeCommandsTest {
             "images=a*b",
             "nodes=role==a",
             "constraints=zone",
-            "local-data=yes")) {
+            "local-data=yes",
+            "check-images=on")) {
       assertThat(run("scope policy acme --set ports=1 --set " + wrong)).startsWith("1 ");
     }
     assertThat(swarm.scopes().get("acme").policy().ports()).containsExactly("443");
     assertThat(run("scope policy acme --set ports=")).startsWith("0 ports=80,8000-8999");
+    assertThat(run("scope policy acme")).contains("await-removed-nodes=true", "check-images=true");
+    assertThat(run("scope policy acme --set check-images=false")).contains("check-images=false");
     assertThat(run("scope rm acme --volumes")).startsWith("0 ");
   }
 

@@ -1,5 +1,6 @@
 package io.swarm4j.agent.protocol;
 
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
@@ -20,16 +21,15 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ToManager {
 
   /**
-   * Requests a new session, which replaces any earlier session of the same node.
+   * Opens a session; an earlier one of the same node ends.
    *
-   * @param node the id of the registering node
-   * @param description the node's platform, resources and other properties
-   * @param address the address at which the node's tasks and published ports are reached
-   * @param inventory the tasks that the node currently has, or null if the node does not report
-   *     them
-   * @param remembered the cumulative resource usage of tasks that an earlier leader may not have
-   *     stored. A node that is a manager keeps these values for the next leader
-   * @param clock the node's wall-clock time, or null from nodes of older versions
+   * @param node who asks
+   * @param description what the node says of itself
+   * @param address address under which its tasks and published ports are reached
+   * @param inventory what it runs now; null from nodes that do not tell
+   * @param remembered of a manager, totals of usage that an earlier leader may not have stored
+   * @param clock the node's wall clock; null from older nodes
+   * @param volumes the named local volumes that the node holds; null if it does not know them
    */
   record Register(
       NodeId node,
@@ -37,13 +37,25 @@ public sealed interface ToManager {
       String address,
       @Nullable Inventory inventory,
       List<Sample> remembered,
-      @Nullable Instant clock)
+      @Nullable Instant clock,
+      @Nullable List<Volumes.Held> volumes)
       implements ToManager {
     public Register {
       remembered = remembered == null ? List.of() : List.copyOf(remembered);
     }
 
-    /** Creates a registration without the node's wall-clock time. */
+    /** Creates the registration of a node that does not report its volumes. */
+    public Register(
+        NodeId node,
+        NodeDescription description,
+        String address,
+        @Nullable Inventory inventory,
+        List<Sample> remembered,
+        @Nullable Instant clock) {
+      this(node, description, address, inventory, remembered, clock, null);
+    }
+
+    /** Of a node that does not tell its time. */
     public Register(
         NodeId node,
         NodeDescription description,
@@ -108,27 +120,38 @@ public sealed interface ToManager {
   }
 
   /**
-   * Keeps a node's session alive. The leader's answer renews the node's lease.
+   * The node is alive.
    *
-   * @param sent the send time on the node's monotonic clock. The leader echoes the value, which has
-   *     no meaning on other nodes. Nodes of older versions send null if the swarm has no failover
-   *     time
-   * @param closing whether the node is shutting down and accepts no new tasks
-   * @param clock the node's wall-clock time, or null from nodes of older versions
-   * @param deleted the requested volume deletions that the node has completed
+   * @param sent the node's monotonic clock, which means nothing elsewhere and which the answer
+   *     repeats; null from older nodes in a swarm without a failover time
+   * @param closing whether the node is ending its tasks, and takes no more
+   * @param clock as in {@link Register}
+   * @param deleted the orders to delete data that it has carried out
+   * @param volumes the named local volumes that the node holds; null if they have not changed
    */
   record Heartbeat(
       long session,
       @Nullable Instant sent,
       boolean closing,
       @Nullable Instant clock,
-      List<String> deleted)
+      List<String> deleted,
+      @Nullable List<Volumes.Held> volumes)
       implements ToManager {
     public Heartbeat {
       deleted = deleted == null ? List.of() : List.copyOf(deleted);
     }
 
-    /** Creates a heartbeat that confirms no volume deletions. */
+    /** Creates a heartbeat without any inventory. */
+    public Heartbeat(
+        long session,
+        @Nullable Instant sent,
+        boolean closing,
+        @Nullable Instant clock,
+        List<String> deleted) {
+      this(session, sent, closing, clock, deleted, null);
+    }
+
+    /** Of a node that has deleted nothing. */
     public Heartbeat(
         long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock) {
       this(session, sent, closing, clock, List.of());

@@ -126,6 +126,11 @@ public final class CompositeRuntime implements Runtime {
   }
 
   @Override
+  public CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return fromAll(Runtime::heldVolumes);
+  }
+
+  @Override
   public Volumes volumes() {
     return new Volumes() {
       @Override

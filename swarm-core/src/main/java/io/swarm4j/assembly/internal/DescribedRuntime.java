@@ -29,6 +29,11 @@ record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runti
   }
 
   @Override
+  public CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return runtime.heldVolumes();
+  }
+
+  @Override
   public NodeDescription describe() {
     return completion.apply(runtime.describe());
   }

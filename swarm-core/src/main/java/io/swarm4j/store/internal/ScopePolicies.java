@@ -6,6 +6,7 @@ import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the effective policy of a scope. */
 public final class ScopePolicies {
@@ -15,6 +16,9 @@ public final class ScopePolicies {
    * swarm understand.
    */
   public static final int LEVEL = 4;
+
+  /** Scopes that are created from this feature level on have the switches of a policy on. */
+  private static final int SWITCHES_LEVEL = 5;
 
   private ScopePolicies() {}
 
@@ -39,7 +43,29 @@ public final class ScopePolicies {
         or(own.images(), all.images()),
         or(own.nodes(), all.nodes()),
         or(own.constraints(), all.constraints()),
-        data == null && scope.featureLevel() >= LEVEL ? MovePolicy.LocalData.REQUIRES : data);
+        data == null && scope.featureLevel() >= LEVEL ? MovePolicy.LocalData.REQUIRES : data,
+        switchOf(scope, own.awaitsRemovedNodes(), all.awaitsRemovedNodes()),
+        switchOf(scope, own.checksImages(), all.checksImages()));
+  }
+
+  private static boolean switchOf(Scope scope, @Nullable Boolean own, @Nullable Boolean inherited) {
+    return own != null
+        ? own
+        : inherited != null ? inherited : scope.featureLevel() >= SWITCHES_LEVEL;
+  }
+
+  /**
+   * Checks whether the tasks of a scope keep waiting for the data on a node that was removed. The
+   * default scope has no policy of its own, and follows that of the swarm.
+   */
+  public static boolean awaitsRemovedNodes(State whole, String name) {
+    ScopePolicy policy = name.isEmpty() ? whole.cluster().spec().scopePolicy() : of(whole, name);
+    return policy != null && Boolean.TRUE.equals(policy.awaitsRemovedNodes());
+  }
+
+  /** Checks whether the images of a scope are checked with their registries. */
+  public static boolean checksImages(State whole, String name) {
+    return Boolean.TRUE.equals(of(whole, name).checksImages());
   }
 
   private static <T> List<T> or(List<T> own, List<T> inherited) {

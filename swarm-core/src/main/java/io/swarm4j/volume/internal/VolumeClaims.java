@@ -91,7 +91,7 @@ public final class VolumeClaims {
             key ->
                 inScope(state, name).volumesClaimed(name.source(), key).stream()
                     .filter(volume -> isClaimedByOther(volume, key, name.spec())))
-        .filter(volume -> state.node(volume.home()) != null)
+        .filter(volume -> VolumeHomes.counts(state, volume, required))
         .findFirst()
         .orElse(null);
   }
@@ -190,9 +190,46 @@ public final class VolumeClaims {
   }
 
   /**
-   * The event that causes the location of a task's volumes to be recorded. The event determines
-   * whether a location on another node is overwritten.
+   * Marks the volumes of a node that a recovery is about to remove. The operator has not given up
+   * their data, so slots that require it wait until the machine joins again.
    */
+  public static void expectReturn(Transaction tx, Node node) {
+    for (Volume volume : tx.volumes()) {
+      if (volume.home().equals(node.id())) {
+        tx.put(
+            new Volume(
+                volume.id(),
+                volume.meta(),
+                volume.name(),
+                volume.home(),
+                node.hostname(),
+                volume.claims(),
+                true));
+      }
+    }
+  }
+
+  /** Moves a volume, with the claims on it, to the new identity of its machine. */
+  static void moveHome(Transaction tx, Volume volume, Node node) {
+    VolumeId id = VolumeId.of(volume.scope(), volume.name(), node.id());
+    Volume here = tx.volume(id);
+    if (here == null) {
+      here =
+          new Volume(
+              id,
+              Meta.NEW.in(volume.scope()),
+              volume.name(),
+              node.id(),
+              node.hostname(),
+              List.of());
+    }
+    Stream<Claim> moved =
+        volume.claims().stream().filter(claim -> claim.slot() instanceof SlotKey.Numbered);
+    tx.delete(volume.id());
+    tx.put(here.withClaims(Stream.concat(here.claims().stream(), moved).toList()));
+  }
+
+  /** What is known of a task whose volumes are recorded. */
   private enum Occasion {
     /**
      * The task was assigned to a node, but may never start there. If the swarm has already recorded

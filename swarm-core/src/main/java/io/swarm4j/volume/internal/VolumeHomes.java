@@ -49,7 +49,7 @@ public final class VolumeHomes {
     return false;
   }
 
-  private static boolean isRequired(State state, ServiceId id, ServiceSpec spec) {
+  static boolean isRequired(State state, ServiceId id, ServiceSpec spec) {
     Service service = state.service(id);
     MovePolicy.LocalData ofScope =
         service == null || spec.labels().containsKey("swarm4j.moves.local-data")
@@ -84,7 +84,7 @@ public final class VolumeHomes {
    * Returns the node that has the data of the volumes that a task mounts, or null if there is no
    * data or that node has been removed.
    */
-  public static @Nullable NodeId home(State state, Task task) {
+  private static @Nullable NodeId home(State state, Task task) {
     return home(state, task.serviceId(), state.specOf(task), task.slot(), isRequired(state, task));
   }
 
@@ -101,12 +101,66 @@ public final class VolumeHomes {
     Volume shared = null;
     for (VolumeName name : VolumeName.of(service, spec, slot)) {
       Volume own = VolumeClaims.own(state, name);
-      if (own != null && state.node(own.home()) != null) {
+      if (own != null && counts(state, own, required)) {
         return own.home();
       }
       shared = shared == null ? VolumeClaims.shared(state, name, required) : shared;
     }
     return shared == null ? null : shared.home();
+  }
+
+  /**
+   * Checks whether a volume decides where its slots run. A volume on a removed node still does for
+   * slots that require their data, if that node is expected to join again.
+   */
+  static boolean counts(State state, Volume volume, boolean required) {
+    return state.node(volume.home()) != null
+        || (required
+            && (volume.awaited()
+                || ScopePolicies.awaitsRemovedNodes(Confinement.whole(state), volume.scope())));
+  }
+
+  /**
+   * Returns why a task waits for a node that is no longer in the swarm, or an empty string if it
+   * does not. Such a task stays bound to the id of the removed node, so the scheduler cannot place
+   * it.
+   */
+  public static String removedHome(State state, Task task) {
+    NodeId node = task.nodeId();
+    if (node == null
+        || state.node(node) != null
+        || !task.state().isBefore(TaskState.ASSIGNED)
+        || !(task.slot() instanceof SlotKey.Numbered)
+        || !node.equals(onlyHome(state, task))) {
+      return "";
+    }
+    String hostname =
+        state.in(task.scope()).volumes().stream()
+            .filter(volume -> volume.home().equals(node))
+            .map(Volume::hostname)
+            .findFirst()
+            .orElse("");
+    return text(state, task, hostname)
+        + ", which was removed from the swarm; join that machine again under the name "
+        + hostname
+        + ", or release the volume to start without the data";
+  }
+
+  /**
+   * Returns the node that the scheduler tries first for a task, or null if any node will do. A slot
+   * that requires its data and has no home prefers a node with an unrecorded volume of that name,
+   * because a restore forgets the volumes that were created after the backup.
+   */
+  public static @Nullable NodeId preferred(State state, Task task) {
+    NodeId home = home(state, task);
+    if (home != null || !isRequired(state, task)) {
+      return home;
+    }
+    List<String> names =
+        VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
+            .map(VolumeName::source)
+            .toList();
+    return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
   }
 
   private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {

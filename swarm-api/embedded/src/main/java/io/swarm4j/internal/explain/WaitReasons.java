@@ -5,6 +5,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -54,6 +55,10 @@ public final class WaitReasons {
       String awaited = task.status().err();
       return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
     } else if (reason instanceof Reason.NoSuitableNode) {
+      String removedHome = VolumeHomes.removedHome(view, task);
+      if (!removedHome.isEmpty()) {
+        return removedHome;
+      }
       String text =
           placements.computeIfAbsent(
               task.serviceId() + "/" + task.specVersion() + "/" + task.nodeId(),

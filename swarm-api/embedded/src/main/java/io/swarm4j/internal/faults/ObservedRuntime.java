@@ -91,6 +91,11 @@ final class ObservedRuntime implements Runtime {
   }
 
   @Override
+  public CompletionStage<List<Volumes.Held>> heldVolumes() {
+    return runtime.heldVolumes();
+  }
+
+  @Override
   public NodeDescription describe() {
     return runtime.describe();
   }

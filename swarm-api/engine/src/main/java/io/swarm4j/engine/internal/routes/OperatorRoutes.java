@@ -18,6 +18,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.UnrecordedVolumes;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +69,10 @@ public final class OperatorRoutes {
           found.add("node " + node.hostname() + ": " + node.trouble());
         }
       }
-      found.addAll(shortages(Access.allScopes(whole).view()));
+      View view = Access.allScopes(whole).view();
+      found.addAll(shortages(view));
+      found.addAll(missingData(view));
+      found.addAll(UnrecordedVolumes.findings(view));
     }
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
@@ -107,6 +112,20 @@ public final class OperatorRoutes {
                     + " is waiting: "
                     + task.status().err())
         .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the tasks that wait for a volume on a node that is no longer in the swarm. */
+  private static List<String> missingData(View view) {
+    return view.tasks().stream()
+        .filter(task -> task.isDesiredAlive() && !VolumeHomes.removedHome(view, task).isEmpty())
+        .map(
+            task ->
+                "task "
+                    + view.qualifiedNameOf(task)
+                    + " waits: "
+                    + VolumeHomes.removedHome(view, task))
         .sorted()
         .toList();
   }

@@ -15,7 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class PolicyText {
   private static final List<String> PARTS =
-      List.of("ports", "images", "nodes", "constraints", "local-data");
+      List.of(
+          "ports",
+          "images",
+          "nodes",
+          "constraints",
+          "local-data",
+          "await-removed-nodes",
+          "check-images");
 
   private PolicyText() {}
 
@@ -36,6 +43,8 @@ final class PolicyText {
             case "nodes" -> policy.withNodes(values);
             case "constraints" -> policy.withConstraints(values);
             case "local-data" -> policy.withLocalData(localData(value, setting));
+            case "await-removed-nodes" -> policy.withAwaitsRemovedNodes(flag(value, setting));
+            case "check-images" -> policy.withChecksImages(flag(value, setting));
             default ->
                 throw invalid(
                     setting,
@@ -58,6 +67,15 @@ final class PolicyText {
     };
   }
 
+  private static @Nullable Boolean flag(String value, String setting) {
+    return switch (value) {
+      case "" -> null;
+      case "true" -> Boolean.TRUE;
+      case "false" -> Boolean.FALSE;
+      default -> throw invalid(setting, "true or false");
+    };
+  }
+
   private static ApiException invalid(String setting, String accepted) {
     return new ApiException(400, "invalid policy '" + setting + "': give " + accepted);
   }
@@ -74,6 +92,8 @@ final class PolicyText {
         "images=" + String.join(",", policy.images()),
         "nodes=" + String.join(",", policy.nodes().stream().map(Object::toString).toList()),
         "constraints=" + String.join(",", policy.constraints()),
-        "local-data=" + (data == null ? "" : data.name().toLowerCase(Locale.ROOT)));
+        "local-data=" + (data == null ? "" : data.name().toLowerCase(Locale.ROOT)),
+        "await-removed-nodes=" + Objects.toString(policy.awaitsRemovedNodes(), ""),
+        "check-images=" + Objects.toString(policy.checksImages(), ""));
   }
 }

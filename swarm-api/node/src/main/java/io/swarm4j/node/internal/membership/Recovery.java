@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Authority;
+import io.swarm4j.model.ClientAuthority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -24,18 +25,23 @@ import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
+import io.swarm4j.volume.internal.VolumeClaims;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Performs offline operations on a node's data directory: writing and restoring a backup, and
  * forcing a new cluster after the quorum is lost. All methods block.
  */
 public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
   private interface Work<T> {
     T on(NodeDirectory directory);
@@ -120,6 +126,19 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
           directory.save(new Memory(settings.hostname(), "", List.of()));
           return directory;
         });
+    warnOfRevocations(state);
+  }
+
+  private static void warnOfRevocations(View state) {
+    ClientAuthority clients = state.cluster().clientAuthority();
+    int certificates =
+        (clients == null ? 0 : clients.certificates().size())
+            + state.scopes().stream().mapToInt(scope -> scope.certificates().size()).sum();
+    if (certificates > 0) {
+      LOG.warn(
+          "The backup holds {} client certificates. Any that were revoked after the backup are valid again. Check them with swarm4j certificate ls, and revoke them before you open the API port.",
+          certificates);
+    }
   }
 
   /**
@@ -135,7 +154,11 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                 host.context(),
                 tx -> {
                   others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
-                      .forEach(node -> tx.delete(node.id()));
+                      .forEach(
+                          node -> {
+                            VolumeClaims.expectReturn(tx, node);
+                            tx.delete(node.id());
+                          });
                   if (tx.node(self) == null) {
                     tx.put(Bootstrap.firstNode(self, settings, "", part.whereabouts()));
                   }
