@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -55,6 +56,7 @@ final class TaskRun {
   private TaskStatus status;
   private boolean stopping;
   private boolean gone;
+  private String staleImage = "";
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
     this.agent = agent;
@@ -259,7 +261,9 @@ final class TaskRun {
   }
 
   private void progress(Reason reason) {
-    if (!gone && status.state() == TaskState.PREPARING) {
+    if (!StaleImages.noteIn(reason).isEmpty()) {
+      staleImage = StaleImages.noteIn(reason);
+    } else if (!gone && status.state() == TaskState.PREPARING) {
       status = status.because(reason, "");
       agent.changed(this);
     } else if (reason instanceof Reason.AwaitingHealth why && readiness.awaitsPort()) {
@@ -402,7 +406,7 @@ final class TaskRun {
 
   private void become(TaskStatus next) {
     if (!gone && next.state().isAfter(status.state())) {
-      report(files.redacted(withExit(next)));
+      report(StaleImages.noted(files.redacted(withExit(next)), staleImage));
       if (isOver()) {
         over.complete(null);
       }

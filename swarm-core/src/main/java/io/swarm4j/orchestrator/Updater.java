@@ -17,6 +17,7 @@ import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.ImageNodes;
+import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -427,7 +428,21 @@ public final class Updater implements Reconciler {
                 rollback ? State.ROLLBACK_COMPLETED : State.COMPLETED,
                 status == null ? tx.now() : status.startedAt(),
                 tx.now(),
-                rollback ? "rollback completed" + aborted : "update completed")));
+                (rollback ? "rollback completed" + aborted : "update completed")
+                    + staleImages(tx, service))));
+  }
+
+  /** Returns a remark on the tasks whose pull has failed, or an empty string if there are none. */
+  private static String staleImages(Transaction tx, Service service) {
+    List<String> notes =
+        tx.tasksOf(service.id()).stream()
+            .filter(Task::isDesiredAlive)
+            .map(StaleImages::noteOf)
+            .filter(note -> !note.isEmpty())
+            .toList();
+    return notes.isEmpty()
+        ? ""
+        : ", but for " + notes.size() + (notes.size() == 1 ? " task " : " tasks ") + notes.get(0);
   }
 
   private static void pause(Transaction tx, Service service, State state, String message) {

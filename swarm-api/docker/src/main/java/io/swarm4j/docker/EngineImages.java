@@ -9,6 +9,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +94,8 @@ final class EngineImages {
               + " {}",
           image,
           failed.getMessage());
+      String refusal = failed.reason() instanceof Reason.Image why ? why.detail() : "";
+      progress.accept(new Reason.Image(image, StaleImages.NOTE + refusal));
     }
     return sought(image)
         .orElseThrow(

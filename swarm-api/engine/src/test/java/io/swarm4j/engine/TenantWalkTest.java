@@ -111,7 +111,7 @@ class TenantWalkTest {
       READ       GET /images/{name...}/json
       DEPLOY     POST /images/prune
       DEPLOY     POST /build/prune
-      OPERATOR   GET /distribution/{name...}/json
+      DEPLOY     GET /distribution/{name...}/json
       READ       GET /nodes
       OPERATOR   GET /nodes/{id}
       OPERATOR   POST /nodes/{id}/update

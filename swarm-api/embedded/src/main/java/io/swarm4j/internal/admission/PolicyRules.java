@@ -46,7 +46,7 @@ record PolicyRules(ScopePolicy policy) {
    * Returns the image name with the default registry and {@code library/} path added, as a
    * container engine would resolve it.
    */
-  private static String qualified(String image) {
+  static String qualified(String image) {
     String name = image.replaceFirst("^(index\\.)?docker\\.io/", "");
     int slash = name.indexOf('/');
     if (slash < 0) {

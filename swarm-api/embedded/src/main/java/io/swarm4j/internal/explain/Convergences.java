@@ -20,6 +20,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
@@ -27,6 +28,7 @@ import io.swarm4j.volume.internal.SecondWriters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -372,6 +374,18 @@ public record Convergences(
   private List<Problem> remarks(Service service) {
     List<Problem> all = new ArrayList<>(VolumeStanding.awayFromData(view, service));
     all.addAll(ServiceProblems.stopping(view, service));
+    view.tasksOf(service.id()).stream()
+        .filter(task -> task.isDesiredAlive() && !StaleImages.noteOf(task).isEmpty())
+        .sorted(Comparator.comparing(Task::slot))
+        .forEach(
+            task ->
+                all.add(
+                    new Problem(
+                        task.id(),
+                        view.nameOf(task),
+                        task.state(),
+                        null,
+                        StaleImages.noteOf(task))));
     return all;
   }
 

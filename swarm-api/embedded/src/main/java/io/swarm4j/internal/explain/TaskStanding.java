@@ -8,6 +8,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
@@ -43,6 +44,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     Set<String> problems = new LinkedHashSet<>();
     problems.add(Relocation.remark(view, task, TaskErrors.forExplanation(view, task).err()));
     problems.add(VolumeHomes.awayFromData(view, task));
+    problems.add(StaleImages.noteOf(task));
     if (task.status().isStopping()) {
       problems.add(task.status().err());
     } else if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isServing()) {

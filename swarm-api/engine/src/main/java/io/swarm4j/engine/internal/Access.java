@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.internal.callers.ScopeSeat;
+import io.swarm4j.engine.internal.callers.TenantRegistries;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.ScopesApi;
@@ -61,7 +62,12 @@ public record Access(
     return seat instanceof ScopeSeat;
   }
 
-  /** Returns the name under which an exec or attach of the current request is recorded. */
+  /** Returns how the tenant of a named scope reaches registries, or null for any other caller. */
+  public @Nullable TenantRegistries registries() {
+    return seat instanceof ScopeSeat tenant ? tenant.registries() : null;
+  }
+
+  /** On whose behalf the current request reaches into a task. */
   public String actor() {
     return namesCallers ? Actor.current() : "engine api";
   }

@@ -72,7 +72,7 @@ public final class Callers implements AutoCloseable {
     this.operator = operator;
     this.loop = seat.time().newLoop(name + "-callers");
     this.work = new BlockingWork(seat.time(), name + "-caller", loop);
-    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop, budget));
+    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop, budget, access.engine()));
   }
 
   /**

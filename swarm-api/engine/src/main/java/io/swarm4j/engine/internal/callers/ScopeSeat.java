@@ -10,11 +10,12 @@ import io.swarm4j.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents a tenant's scope to the Engine API's request handlers as if it were a manager node. No
- * such node exists in the swarm. The handlers get only a {@code Swarm} that is confined to the
- * tenant's scope.
+ * What the routes get in place of their node when they serve a tenant: a manager that is no node of
+ * the swarm, and has the confined API of one scope and nothing else.
+ *
+ * @param registries how the tenant reaches registries; null for callers of the default scope
  */
-public record ScopeSeat(Swarm swarm) implements NodeSeat {
+public record ScopeSeat(Swarm swarm, @Nullable TenantRegistries registries) implements NodeSeat {
 
   @Override
   public String hostname() {

@@ -8,6 +8,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.engine.internal.Permission;
 import io.swarm4j.engine.internal.budget.ClientBudget;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.routes.EventHub;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
@@ -70,13 +71,15 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private final Loop loop;
   private final Backlog backlog;
   private final int maxOpen;
+  private final @Nullable LocalEngine engine;
   private final Semaphore turnsOfAll = new Semaphore(MAX_AT_WORK, true);
   private final AtomicLong unsent = new AtomicLong();
   private final Map<String, Tenant> byScope = new ConcurrentHashMap<>();
   private AutoCloseable watch = () -> {};
   private boolean closed;
 
-  Tenants(Swarm operator, Loop loop, ClientBudget budget) {
+  Tenants(Swarm operator, Loop loop, ClientBudget budget, @Nullable LocalEngine engine) {
+    this.engine = engine;
     this.maxOpen = budget.streamsOfScope();
     this.backlog = new Backlog(loop, budget.bufferedBytes());
     this.loop = loop;
@@ -181,7 +184,11 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       this.id = id;
       this.scope = confined.scope();
       this.rate = new RateLimiter(confined.time().nanoTime());
-      this.endpoint = new Endpoint(new ScopeSeat(confined), hub);
+      this.endpoint =
+          new Endpoint(
+              new ScopeSeat(
+                  confined, id == null ? null : new TenantRegistries(operator, scope, engine)),
+              hub);
       this.events = Confinement.of(hub, change -> !(change.latest() instanceof Node), id);
     }
 

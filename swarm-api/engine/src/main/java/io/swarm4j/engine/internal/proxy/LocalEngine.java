@@ -276,7 +276,12 @@ public final class LocalEngine implements AutoCloseable {
     return client.ask(call.request().method(), target(call), headers, call.request().body());
   }
 
-  /** Returns whether a request to the engine failed because of a read timeout. */
+  /** Has the engine check a login with its registry. The engine does not store the login. */
+  public CompletionStage<Response.Whole> login(byte[] json) {
+    return client.ask("POST", "/auth", json);
+  }
+
+  /** Whether a request has failed because its answer took too long. */
   public static boolean isLate(Throwable failure) {
     return Waiting.cause(failure).getCause() instanceof ReadTimeoutException;
   }

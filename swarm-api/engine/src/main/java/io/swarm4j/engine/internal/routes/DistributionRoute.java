@@ -9,11 +9,11 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.callers.TenantRegistries;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.internal.Waiting;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.UnavailableException;
 import java.util.List;
@@ -36,7 +36,7 @@ record DistributionRoute(Access access) {
     String login = call.request().header(RegistryHeader.NAME);
     LocalEngine engine = access.engine();
     if (engine == null) {
-      ImageResolver resolver = access.swarm().imageResolver();
+      ImageResolver resolver = resolver(call, name);
       return (RegistryHeader.isAbsent(call)
               ? ServiceLogins.resolve(resolver, name, storedLogins(name))
               : resolver.resolve(name, login))
@@ -52,11 +52,18 @@ record DistributionRoute(Access access) {
                     : withStoredLogins(engine, name, answer));
   }
 
-  /**
-   * Returns whether a failed lookup may be due to missing credentials. Any status below 500 counts,
-   * because some registries report private images as not found. A server error counts if its
-   * message mentions authorization, because engines report some denials that way.
-   */
+  private ImageResolver resolver(Call call, String image) {
+    TenantRegistries registries = access.registries();
+    if (registries != null) {
+      return registries.resolver(image);
+    } else if (access.isTenant()) {
+      throw new ApiException(
+          403, "In the default scope, only an operator may ask a registry for a digest.");
+    }
+    return access.swarm().imageResolver();
+  }
+
+  /** Some registries hide private images, and engines tell some refusals as their own failure. */
   private static boolean isDenial(Response.Whole answer) {
     return answer.status() < 500
         || Json.object(answer.body())
@@ -75,7 +82,7 @@ record DistributionRoute(Access access) {
   private List<String> storedLogins(String image) {
     return ServiceLogins.of(
         image,
-        access.local().knownView().in(Scope.DEFAULT).services().stream()
+        access.local().knownView().in(access.local().scope()).services().stream()
             .filter(service -> !service.isRemoved())
             .map(Service::spec)
             .toList());

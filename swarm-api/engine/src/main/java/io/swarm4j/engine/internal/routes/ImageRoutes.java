@@ -1,7 +1,6 @@
 package io.swarm4j.engine.internal.routes;
 
 import static io.swarm4j.engine.internal.Permission.DEPLOY;
-import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static io.swarm4j.engine.internal.Permission.READ;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -41,8 +40,7 @@ public final class ImageRoutes {
     routes
         .get("/images/json", READ, this::list)
         .get("/images/{name...}/json", READ, this::inspect)
-        .later(
-            "GET", "/distribution/{name...}/json", OPERATOR, new DistributionRoute(access)::answer)
+        .later("GET", "/distribution/{name...}/json", DEPLOY, new DistributionRoute(access)::answer)
         .later("GET", "/system/df", READ, this::diskUse)
         .later("POST", "/containers/prune", DEPLOY, nothingPruned("ContainersDeleted"))
         .later("POST", "/images/prune", DEPLOY, nothingPruned("ImagesDeleted"))

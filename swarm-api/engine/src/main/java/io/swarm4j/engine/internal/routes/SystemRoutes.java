@@ -48,7 +48,7 @@ public final class SystemRoutes {
         .later("GET", "/info", READ, this::info)
         // Only a container engine has plugins.
         .get("/plugins", READ, call -> Answers.json(Json.array()))
-        .post("/auth", READ, call -> Answers.json(Json.object().put("Status", "Login Succeeded")));
+        .later("POST", "/auth", READ, new LoginRoute(access)::answer);
   }
 
   private Response ping(Call call) {

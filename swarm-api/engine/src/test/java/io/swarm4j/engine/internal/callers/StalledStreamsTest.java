@@ -58,7 +58,10 @@ class StalledStreamsTest {
           .start();
   private final Tenants tenants =
       new Tenants(
-          swarm, new VirtualTime(1).newLoop("api"), new ClientBudget(512, 128, 64, 8 << 20, 1));
+          swarm,
+          new VirtualTime(1).newLoop("api"),
+          new ClientBudget(512, 128, 64, 8 << 20, 1),
+          null);
   private final List<StalledClient> clients = new ArrayList<>();
 
   @AfterEach
