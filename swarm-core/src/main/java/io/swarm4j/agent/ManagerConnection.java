@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ final class ManagerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
   private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
+  private static final Duration IMAGE_POLL = Duration.ofSeconds(15);
 
   /** Connects the session to the rest of the agent. The methods are called on the agent's loop. */
   interface Listener {
@@ -79,6 +81,7 @@ final class ManagerConnection {
   private long expectedSequence;
   private int unansweredBeats;
   private MonotonicTime asked;
+  private MonotonicTime askedAboutImages;
   private long soughtTerm;
   private boolean toldOfElections;
   private boolean closing;
@@ -107,6 +110,7 @@ final class ManagerConnection {
     this.origin = MonotonicTime.now(loop);
     this.originStamp = loop.now();
     this.asked = origin;
+    this.askedAboutImages = origin;
   }
 
   /**
@@ -293,6 +297,10 @@ final class ManagerConnection {
       backoff.spreadOver(heard.spread());
       deleter.handle(heard.deletions());
       volumes.confirm();
+      if (heard.answersImages()) {
+        runtime.releaseImages(
+            Set.copyOf(heard.unneededImages()), Set.copyOf(heard.abandonedImages()));
+      }
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
@@ -399,7 +407,8 @@ final class ManagerConnection {
             closing,
             loop.now(),
             deleter.done(),
-            volumes.forHeartbeat(!deleter.done().isEmpty())));
+            volumes.forHeartbeat(!deleter.done().isEmpty()),
+            imagesToAskAbout()));
     planBeat(timing.heartbeatRetry());
     listener.heartbeatSent();
   }
@@ -426,5 +435,14 @@ final class ManagerConnection {
     }
     retry.cancel();
     hangUp();
+  }
+
+  private List<ImageUse> imagesToAskAbout() {
+    MonotonicTime now = MonotonicTime.now(loop);
+    if (askedAboutImages.until(now).compareTo(IMAGE_POLL) < 0) {
+      return List.of();
+    }
+    askedAboutImages = now;
+    return runtime.imageUses();
   }
 }

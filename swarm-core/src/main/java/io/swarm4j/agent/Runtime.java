@@ -8,6 +8,7 @@ import io.swarm4j.model.TaskId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,27 @@ public interface Runtime extends AutoCloseable {
         .thenApply(
             all -> all.stream().map(volume -> new Volumes.Held(null, volume.name())).toList());
   }
+
+  /**
+   * Returns the uses of the images that this runtime has pulled and may remove. The leader answers
+   * through {@link #releaseImages}. Called several times a minute, so it must be cheap. By default
+   * there are none.
+   *
+   * @since 0.5.0
+   */
+  default List<ImageUse> imageUses() {
+    return List.of();
+  }
+
+  /**
+   * Receives the leader's answer to {@link #imageUses}. Any use that is in neither set is still
+   * needed, for a task or for a spec that a rollback can reach. Must not block.
+   *
+   * @param unneeded the uses that no spec of their scope names any more
+   * @param abandoned the uses whose scope has been removed
+   * @since 0.5.0
+   */
+  default void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {}
 
   /**
    * Deletes a named volume with its data; completes normally if there is none. After a failure it

@@ -13,19 +13,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a {@link Runtime} needs to know in order to run a task. All templates have
- * already been expanded.
+ * All that a runtime needs to know of a task; templates are filled in.
  *
- * @param task the task to run
- * @param service the service spec that the task runs
- * @param name the task's display name, such as {@code web.4}
- * @param env the task's environment variables
- * @param hostname the hostname inside the task
- * @param files the secrets and configs that the task may read
- * @param names the resolver with which the task looks up services by name
- * @param nodeAddress the address of the task's node
- * @param scope the id of the task's scope, or null for the default scope. Unlike a scope's name,
- *     the id is never reused, so a runtime should store volumes under the id
+ * @param task the task
+ * @param service the spec that it runs, with templates filled in, too
+ * @param name name as users see it, such as {@code web.4}
+ * @param env environment with templates filled in
+ * @param hostname host name inside the task
+ * @param files secrets and configs that it may read
+ * @param names looks up services by name
+ * @param nodeAddress address of the node it runs on
+ * @param scope identity of the task's scope; null for the default scope. Unlike the name, no later
+ *     scope has it, so a runtime keeps volumes under it
+ * @param checksImage whether the task may run an image that the node has pulled only if its own
+ *     scope has pulled that image, too, or if the image is public
  */
 public record TaskContext(
     Task task,
@@ -36,7 +37,22 @@ public record TaskContext(
     List<TaskFile> files,
     NameResolver names,
     String nodeAddress,
-    @Nullable ScopeId scope) {
+    @Nullable ScopeId scope,
+    boolean checksImage) {
+
+  /** Creates the context of a task that may run any image that its node has. */
+  public TaskContext(
+      Task task,
+      ServiceSpec service,
+      String name,
+      Map<String, String> env,
+      String hostname,
+      List<TaskFile> files,
+      NameResolver names,
+      String nodeAddress,
+      @Nullable ScopeId scope) {
+    this(task, service, name, env, hostname, files, names, nodeAddress, scope, false);
+  }
 
   /** Creates the context of a task in the default scope. */
   public TaskContext(

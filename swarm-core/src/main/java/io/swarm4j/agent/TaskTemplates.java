@@ -72,7 +72,8 @@ final class TaskTemplates implements Template.Values {
         files(assignment.files()),
         agent.names(),
         agent.address(),
-        assignment.scope());
+        assignment.scope(),
+        assignment.checksImage());
   }
 
   /**

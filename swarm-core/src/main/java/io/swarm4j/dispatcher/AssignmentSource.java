@@ -20,6 +20,7 @@ import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,8 @@ final class AssignmentSource {
         view.nameOf(task),
         files(view, task, spec.task().container()),
         task.isDesiredAlive() ? networks(view, task) : List.of(),
-        scope == null ? null : scope.id());
+        scope == null ? null : scope.id(),
+        scope != null && ScopePolicies.checksImages(view, scope.name()));
   }
 
   private static List<Network> networks(View view, Task task) {

@@ -66,6 +66,7 @@ final class NodeLiveness {
   private static final int MAX_REGISTRATIONS = 3;
 
   private final Store store;
+  private final NeededImages images;
   private final Loop loop;
   private final Sessions sessions;
   private final Map<NodeId, ArrayDeque<MonotonicTime>> registrations = new LinkedHashMap<>();
@@ -80,6 +81,7 @@ final class NodeLiveness {
   NodeLiveness(
       Store store, Loop loop, Sessions sessions, Supplier<List<? extends Member>> managers) {
     this.store = store;
+    this.images = new NeededImages(loop);
     this.loop = loop;
     this.sessions = sessions;
     this.reconnectGrace = new ReconnectGrace(loop, managers);
@@ -114,7 +116,10 @@ final class NodeLiveness {
             PendingDeletions.of(store.view(), session.node).stream()
                 .limit(MAX_DELETIONS)
                 .map(NodeLiveness::order)
-                .toList()));
+                .toList(),
+            !beat.images().isEmpty(),
+            images.unneeded(store.view(), beat.images()),
+            NeededImages.abandoned(store.view(), beat.images())));
     if (!beat.deleted().isEmpty()) {
       write(
           tx ->

@@ -1,6 +1,7 @@
 package io.swarm4j.docker;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
@@ -10,6 +11,7 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.ScopeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,16 @@ record ClosingRuntime(
   @Override
   public CompletionStage<List<Volumes.Held>> heldVolumes() {
     return runtime.heldVolumes();
+  }
+
+  @Override
+  public List<ImageUse> imageUses() {
+    return runtime.imageUses();
+  }
+
+  @Override
+  public void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {
+    runtime.releaseImages(unneeded, abandoned);
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.EventActor;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HealthCallback;
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
@@ -22,6 +23,7 @@ import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks as containers on a Docker Engine, or on Podman through its Docker-compatible API.
@@ -60,6 +64,7 @@ import org.jspecify.annotations.Nullable;
  * worker threads. See {@code docs/docker.md} in the manual.
  */
 public final class DockerRuntime implements Runtime {
+  private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
   /**
@@ -71,6 +76,9 @@ public final class DockerRuntime implements Runtime {
   private final String owner;
   private final EngineConnection engine;
   private final EngineImages images;
+  private final Time time;
+  private final PulledImages pulled;
+  private final @Nullable ImageCollector collector;
   private final TaskFiles files;
   private final ContainerNetworking networking;
   private final TaskCleanup cleanup;
@@ -100,12 +108,19 @@ public final class DockerRuntime implements Runtime {
     this.owner = builder.owner;
     this.engine = engine;
     this.description = new EngineDescription(engine);
+    this.time = builder.time;
+    this.pulled = new PulledImages(builder.imageRecord);
+    this.collector =
+        builder.imageLimits == null
+            ? null
+            : new ImageCollector(engine, pulled, builder.imageLimits, this::diskPercent);
     this.images =
         new EngineImages(
             engine,
             builder.time,
             builder.pull,
             builder.credentials,
+            pulled,
             () -> description.latest().hostname());
     this.files = new TaskFiles(engine.address(), description.identity(), owner);
     this.networking = builder.networking.apply(engine);
@@ -184,6 +199,34 @@ public final class DockerRuntime implements Runtime {
   @Override
   public CompletionStage<List<Volumes.Held>> heldVolumes() {
     return work.call(() -> EngineVolumes.held(engine));
+  }
+
+  @Override
+  public List<ImageUse> imageUses() {
+    return collector == null ? List.of() : pulled.uses();
+  }
+
+  @Override
+  public void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {
+    ImageCollector present = collector;
+    if (present != null) {
+      work.call(
+              () -> {
+                images.ifIdle(() -> present.collect(unneeded, abandoned, time.now()));
+                return true;
+              })
+          .exceptionally(
+              failure -> {
+                LOG.debug("Unneeded images are removed at a later try.", failure);
+                return false;
+              });
+    }
+  }
+
+  private double diskPercent() {
+    return engine.address().isLocal()
+        ? ImageCollector.usedPercent(description.identity().root())
+        : 0;
   }
 
   @Override
@@ -520,6 +563,8 @@ public final class DockerRuntime implements Runtime {
     private Duration answerLimit = Duration.ofSeconds(60);
     private Duration signsOfLife = Duration.ofSeconds(5);
     private @Nullable LogRotation logRotation;
+    private @Nullable Path imageRecord;
+    private ImageCollector.@Nullable Limits imageLimits;
     private @Nullable SwarmSocket socket;
 
     private Builder(Time time, String owner) {
@@ -545,9 +590,40 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * Sets the source of the node's registry credentials. The default is {@link
-     * RegistryCredentials#STORED}, which uses the credentials that {@code docker login} has stored.
+     * Keeps the record of pulled images in a file. The record decides which scopes may run a
+     * private image, and which images may be removed. By default it is kept in memory, so after a
+     * restart all images count as the operator's: every scope may run them, and they are never
+     * removed.
+     *
+     * @param file a file of this runtime alone, in a directory that exists
+     * @since 0.5.0
      */
+    public Builder imageRecord(Path file) {
+      imageRecord = Objects.requireNonNull(file, "file");
+      return this;
+    }
+
+    /**
+     * Removes the images that this runtime has pulled, once no task has them and no rollback can
+     * reach them. The images of a removed scope go at once. By default no image is removed.
+     *
+     * @param maxAge how long such an image stays
+     * @param diskPercent how full the engine's disk may be before such images go earlier, the
+     *     oldest first; 100 to ignore the disk
+     * @throws io.swarm4j.model.InvalidSpecException if the age is negative, or the percentage is
+     *     not between 1 and 100
+     * @since 0.5.0
+     */
+    public Builder removeImages(Duration maxAge, int diskPercent) {
+      Check.of("removeImages")
+          .that(!maxAge.isNegative(), "maxAge", maxAge, "0 or more")
+          .that(diskPercent >= 1 && diskPercent <= 100, "diskPercent", diskPercent, "1 to 100")
+          .orThrow();
+      imageLimits = new ImageCollector.Limits(maxAge, diskPercent);
+      return this;
+    }
+
+    /** How to log in to registries; by default as the docker command line has stored it. */
     public Builder credentials(RegistryCredentials source) {
       credentials = source;
       return this;

@@ -5,16 +5,23 @@ import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AuthConfig;
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.time.Time;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -41,6 +48,13 @@ final class EngineImages {
   private final PullPolicy policy;
   private final RegistryLogins logins;
   private final PullWatch watch;
+  private final PulledImages pulled;
+
+  /**
+   * Tasks share this lock while they prepare their images. The removal of images takes it alone.
+   */
+  private final ReadWriteLock preparing = new ReentrantReadWriteLock();
+
   private final Supplier<String> node;
 
   EngineImages(
@@ -48,7 +62,9 @@ final class EngineImages {
       Time time,
       PullPolicy policy,
       RegistryCredentials credentials,
+      PulledImages pulled,
       Supplier<String> node) {
+    this.pulled = pulled;
     this.node = node;
     this.watch = new PullWatch(time, engine.answerLimit());
     this.engine = engine;
@@ -68,25 +84,41 @@ final class EngineImages {
   InspectImageResponse ensure(
       TaskContext task, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
       throws InterruptedException {
-    String image = task.service().task().container().image();
-    Payload login = task.service().registryLogin();
+    preparing.readLock().lockInterruptibly();
+    try {
+      for (PulledImages.Pull interrupted : pulled.interrupted()) {
+        finishWithoutProof(interrupted, null);
+      }
+      String image = task.service().task().container().image();
+      InspectImageResponse found = obtain(task, image, progress, cancel);
+      pulled.used(new ImageUse(task.scope(), image), id(found));
+      return found;
+    } finally {
+      preparing.readLock().unlock();
+    }
+  }
+
+  private InspectImageResponse obtain(
+      TaskContext task, String image, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
+      throws InterruptedException {
     Optional<InspectImageResponse> present = sought(image);
-    boolean fixed = present.filter(found -> isFixed(image, found)).isPresent();
-    if (policy == PullPolicy.NEVER
-        || fixed
-        || (policy == PullPolicy.MISSING && present.isPresent())) {
-      return present.orElseThrow(
-          () ->
-              failure(
-                  image,
-                  "the node does not have the image, and its pull policy is NEVER; load the image"
-                      + " on the node, or change the pull policy",
-                  null));
+    Optional<InspectImageResponse> usable = present.filter(found -> permits(task, image, found));
+    boolean isId = present.filter(found -> isId(image, found)).isPresent();
+    if (usable.isPresent() && (isId || image.contains("@") || policy != PullPolicy.ALWAYS)) {
+      return usable.get();
+    } else if (policy == PullPolicy.NEVER || isId) {
+      throw present.isPresent()
+          ? notPermitted(image)
+          : failure(
+              image,
+              "the node does not have the image, and its pull policy is NEVER; load the image"
+                  + " on the node, or change the pull policy",
+              null);
     }
     try {
-      pull(image, logins.of(image, login, task.scope() == null), progress, cancel);
+      pullAndRecord(task, image, present, progress, cancel);
     } catch (TaskFailure failed) {
-      if (present.isEmpty()) {
+      if (usable.isEmpty()) {
         throw failed;
       }
       LOG.warn(
@@ -97,24 +129,124 @@ final class EngineImages {
       String refusal = failed.reason() instanceof Reason.Image why ? why.detail() : "";
       progress.accept(new Reason.Image(image, StaleImages.NOTE + refusal));
     }
-    return sought(image)
-        .orElseThrow(
-            () ->
-                failure(
-                    image,
-                    "the pull succeeded, but the container engine does not have the requested"
-                        + " image; the registry may have returned a different one",
-                    null));
+    InspectImageResponse found =
+        sought(image)
+            .orElseThrow(
+                () ->
+                    failure(
+                        image,
+                        "the pull succeeded, but the container engine does not have the requested"
+                            + " image; the registry may have returned a different one",
+                        null));
+    if (!permits(task, image, found)) {
+      throw notPermitted(image);
+    }
+    return found;
   }
 
-  /**
-   * Returns whether a reference always denotes the same image, because it is a digest, an image id
-   * or a prefix of the id.
-   */
-  private static boolean isFixed(String image, InspectImageResponse found) {
-    return image.contains("@")
-        || (image.matches("(sha256:)?[0-9a-f]{12,64}")
-            && String.valueOf(found.getId()).contains(image));
+  private boolean permits(TaskContext task, String image, InspectImageResponse found) {
+    ScopeId scope = task.scope();
+    return scope == null
+        || !task.checksImage()
+        || pulled.permits(
+            scope, image, id(found), Objects.requireNonNullElse(found.getRepoTags(), List.of()));
+  }
+
+  private static TaskFailure notPermitted(String image) {
+    return failure(
+        image,
+        "this scope has not pulled it on this node; name it by its registry, and deploy with a login (--with-registry-auth)",
+        null);
+  }
+
+  private void pullAndRecord(
+      TaskContext task,
+      String image,
+      Optional<InspectImageResponse> present,
+      Consumer<Reason> progress,
+      Consumer<AutoCloseable> cancel)
+      throws InterruptedException {
+    List<AuthConfig> tried = logins.of(image, task.service().registryLogin(), task.scope() == null);
+    Optional<Set<String>> before = ids(engine, "/images/json?all=1", "Id");
+    PulledImages.Pull pull =
+        pulled.begin(
+            image,
+            present.map(EngineImages::id).orElse(null),
+            before.orElseGet(() -> present.map(found -> Set.of(id(found))).orElse(Set.of())),
+            before.isPresent());
+    try {
+      pull(image, tried, progress, cancel);
+      String id = sought(image).map(EngineImages::id).orElse(null);
+      // An engine answers the pull of a digest from its cache, without asking the registry.
+      boolean mayBeCached = image.contains("@") && (before.isEmpty() || pull.before.contains(id));
+      PulledImages.Proof proof =
+          mayBeCached && !isGrantedByRegistry(image, tried)
+              ? PulledImages.Proof.NONE
+              : tried.isEmpty() ? PulledImages.Proof.PUBLIC : PulledImages.Proof.LOGIN;
+      pulled.finish(pull, id, proof, task.scope());
+    } catch (TaskFailure failed) {
+      finishWithoutProof(pull, task.scope());
+      throw failed;
+    } finally {
+      pulled.ended(pull);
+    }
+  }
+
+  /** A reference that the engine cannot even parse has brought no image. */
+  private void finishWithoutProof(PulledImages.Pull pull, @Nullable ScopeId scope) {
+    String id;
+    try {
+      id = find(pull.reference).map(EngineImages::id).orElse(null);
+    } catch (DockerException refused) {
+      if (EngineFailures.isOutage(refused)
+          || !String.valueOf(refused.getMessage()).contains("reference")) {
+        return; // the next task tries again
+      }
+      id = null;
+    }
+    pulled.finish(pull, id, PulledImages.Proof.NONE, scope);
+  }
+
+  /** Podman has no such request, and needs none, because it always fetches the manifest. */
+  private boolean isGrantedByRegistry(String image, List<AuthConfig> tried) {
+    Map<String, String> headers =
+        tried.isEmpty()
+            ? Map.of()
+            : Map.of("X-Registry-Auth", RegistryLogins.encoded(tried.get(0)));
+    return engine.isPodman()
+        || engine.get("/distribution/" + image + "/json", headers).status() == 200;
+  }
+
+  /** Returns one field of each entry of a list of the engine, or nothing if the engine refuses. */
+  static Optional<Set<String>> ids(EngineConnection engine, String path, String field) {
+    EngineConnection.Answer answer = engine.get(path, Map.of());
+    Set<String> ids = new HashSet<>();
+    answer.json().forEach(entry -> ids.add(withAlgorithm(entry.path(field).asText())));
+    return answer.status() == 200 && answer.json().isArray() ? Optional.of(ids) : Optional.empty();
+  }
+
+  private static String id(InspectImageResponse image) {
+    return withAlgorithm(String.valueOf(image.getId()));
+  }
+
+  private static String withAlgorithm(String id) {
+    return id.contains(":") ? id : "sha256:" + id;
+  }
+
+  /** Checks whether a reference is the id of an image, or the beginning of that id. */
+  private static boolean isId(String image, InspectImageResponse found) {
+    return image.matches("(sha256:)?[0-9a-f]{12,64}") && id(found).contains(image);
+  }
+
+  /** Runs the removal of images, unless a task is preparing its image at this moment. */
+  void ifIdle(Runnable removal) {
+    if (preparing.writeLock().tryLock()) {
+      try {
+        removal.run();
+      } finally {
+        preparing.writeLock().unlock();
+      }
+    }
   }
 
   private Optional<InspectImageResponse> sought(String image) {

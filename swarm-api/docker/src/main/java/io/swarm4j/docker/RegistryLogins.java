@@ -84,7 +84,7 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
     return own(image).map(RegistryLogins::encoded).orElse(null);
   }
 
-  private static String encoded(AuthConfig login) {
+  static String encoded(AuthConfig login) {
     try {
       return Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(login));
     } catch (IOException impossible) {

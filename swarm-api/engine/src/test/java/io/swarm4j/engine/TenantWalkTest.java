@@ -192,7 +192,9 @@ class TenantWalkTest {
         "/",
         exchange -> {
           askedOfEngine.add(exchange.getRequestURI().getPath());
-          exchange.sendResponseHeaders(404, -1);
+          exchange.getResponseHeaders().add("Api-Version", "1.46");
+          exchange.sendResponseHeaders(
+              exchange.getRequestURI().getPath().equals("/_ping") ? 200 : 404, -1);
           exchange.close();
         });
     engine.start();
@@ -279,7 +281,11 @@ class TenantWalkTest {
     assertThat(fixture.swarm.audit().events()).noneMatch(event -> event.actor().equals("ann"));
     assertThat(askedOfEngine)
         // The API sends these requests on its own behalf.
-        .allMatch(path -> path.matches("/_ping|/version"));
+        .allMatch(
+            path ->
+                path.matches(
+                    "/_ping|/version|/auth|/v[0-9.]+/distribution/.*")); // by the API itself, or
+    // for a registry
   }
 
   @AfterAll
@@ -337,6 +343,7 @@ class TenantWalkTest {
     for (Route route : routes()) {
       if (route.method().equals("GET")
           && route.takesReference()
+          && !route.target().startsWith("/distribution") // which names an image of a registry
           && route.permission() != Permission.OPERATOR) {
         assertThat(references().stream().anyMatch(each -> route.call(owner, each).status() != 404))
             .as("%s", route)

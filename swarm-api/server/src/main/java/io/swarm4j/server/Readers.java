@@ -165,4 +165,39 @@ final class Readers {
       throw new TypeConversionException("'" + text + "' is not one of always, missing, never");
     }
   }
+
+  /** Reads how long unneeded images stay. */
+  static final class ImageAge implements ITypeConverter<Duration> {
+    static final Duration OFF = Duration.ofSeconds(Long.MAX_VALUE);
+
+    @Override
+    public Duration convert(String text) {
+      Matcher parts = Pattern.compile("([0-9]{1,6})([smhd])").matcher(text);
+      if (text.equals("off")) {
+        return OFF;
+      } else if (!parts.matches()) {
+        throw new TypeConversionException(
+            "expected a time such as 30m, 24h or 7d, or off, not '" + text + "'");
+      }
+      long count = Long.parseLong(parts.group(1));
+      return switch (parts.group(2)) {
+        case "s" -> Duration.ofSeconds(count);
+        case "m" -> Duration.ofMinutes(count);
+        case "h" -> Duration.ofHours(count);
+        default -> Duration.ofDays(count);
+      };
+    }
+  }
+
+  /** Reads a percentage, with or without its sign. */
+  static final class Percent implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      if (!text.matches("([1-9][0-9]?|100)%?")) {
+        throw new TypeConversionException(
+            "expected a percentage from 1 to 100, such as 85, not '" + text + "'");
+      }
+      return Integer.valueOf(text.replace("%", ""));
+    }
+  }
 }

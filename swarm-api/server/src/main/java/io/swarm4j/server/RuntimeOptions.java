@@ -14,6 +14,7 @@ import io.swarm4j.time.RealTime;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,25 @@ final class RuntimeOptions {
               + " used if the pull fails), missing (only if the node does not have the image) or"
               + " never (default: ${DEFAULT-VALUE}).")
   private PullPolicy pull = PullPolicy.ALWAYS;
+
+  @Option(
+      names = "--image-max-age",
+      paramLabel = "TIME",
+      defaultValue = "24h",
+      converter = Readers.ImageAge.class,
+      description =
+          "How long an image that this node has pulled stays after the last service or rollback needed it,"
+              + " such as 30m or 7d. With off, the node removes no images (default: ${DEFAULT-VALUE}).")
+  private Duration imageMaxAge = Duration.ofHours(24);
+
+  @Option(
+      names = "--image-disk-limit",
+      paramLabel = "PERCENT",
+      defaultValue = "85",
+      converter = Readers.Percent.class,
+      description =
+          "How full the engine's disk may be before such images are removed earlier (default: ${DEFAULT-VALUE}).")
+  private int imageDiskLimit = 85;
 
   @Option(
       names = "--data-plane",
@@ -111,16 +131,18 @@ final class RuntimeOptions {
     admission.link().ifPresent(builder::admission);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
-      builder.runtime(kernelDocker(engine).pull(pull).swarmSocket(socket));
+      builder.runtime(
+          kernelDocker(engine)
+              .options(containers -> withImageOptions(containers, data))
+              .swarmSocket(socket));
     } else if (kind(images) == RuntimeKind.PROCESS) {
       builder.runtime(
           (options, time, loop) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
     } else if (engine != null) {
       builder.runtime(
           (options, time, loop) ->
-              DockerRuntime.builder(time, owner(data))
+              withImageOptions(DockerRuntime.builder(time, owner(data)), data)
                   .engine(engine)
-                  .pull(pull)
                   .swarmSocket(socket)
                   .build());
     }
@@ -167,6 +189,13 @@ final class RuntimeOptions {
                     : "")
                 + "start a new swarm as root with --data-plane kernel")
         : Optional.empty();
+  }
+
+  private DockerRuntime.Builder withImageOptions(DockerRuntime.Builder containers, Path data) {
+    containers.pull(pull).imageRecord(data.resolve("pulled-images.json"));
+    return imageMaxAge.equals(Readers.ImageAge.OFF)
+        ? containers
+        : containers.removeImages(imageMaxAge, imageDiskLimit);
   }
 
   private static String owner(Path data) {

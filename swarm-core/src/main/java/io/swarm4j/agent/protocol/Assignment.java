@@ -10,16 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that the leader assigns to a node, together with everything that the node needs to bring
- * the task to its desired state. The assignment is immutable and self-contained, so the agent needs
- * no copy of the swarm's state and receives only the secrets of its own tasks.
+ * A task that a node shall bring to its desired state, with just what it needs for that.
  *
- * @param task the task, including its desired state
- * @param service the service spec that the task runs
- * @param name the task's display name, such as {@code web.4}
- * @param files the secrets and configs that the task may read
- * @param networks the task's networks, or an empty list if the manager does not send them
- * @param scope the id of the task's scope, or null for the default scope
+ * @param task the task
+ * @param service the spec that it runs
+ * @param name name as users see it, such as {@code web.4}
+ * @param files the secrets and configs that it may read
+ * @param networks the networks that it is on; none from managers that do not tell them
+ * @param scope identity of the task's scope; null for the default scope
+ * @param checksImage whether the task may run an image that the node has pulled only if its own
+ *     scope has pulled that image, too
  */
 public record Assignment(
     Task task,
@@ -27,13 +27,25 @@ public record Assignment(
     String name,
     List<TaskFile> files,
     List<Network> networks,
-    @SinceLevel(3) @Nullable ScopeId scope) {
+    @SinceLevel(3) @Nullable ScopeId scope,
+    @SinceLevel(5) boolean checksImage) {
   public Assignment {
     files = List.copyOf(files);
     networks = networks == null ? List.of() : List.copyOf(networks);
   }
 
-  /** Creates the assignment of a task in the default scope. */
+  /** Creates an assignment whose task may run any image that its node has. */
+  public Assignment(
+      Task task,
+      ServiceSpec service,
+      String name,
+      List<TaskFile> files,
+      List<Network> networks,
+      @Nullable ScopeId scope) {
+    this(task, service, name, files, networks, scope, false);
+  }
+
+  /** One of the default scope. */
   public Assignment(
       Task task, ServiceSpec service, String name, List<TaskFile> files, List<Network> networks) {
     this(task, service, name, files, networks, null);

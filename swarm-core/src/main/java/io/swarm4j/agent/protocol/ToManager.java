@@ -1,5 +1,6 @@
 package io.swarm4j.agent.protocol;
 
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.model.NodeDescription;
@@ -128,6 +129,7 @@ public sealed interface ToManager {
    * @param clock as in {@link Register}
    * @param deleted the orders to delete data that it has carried out
    * @param volumes the named local volumes that the node holds; null if they have not changed
+   * @param images the uses of pulled images about which the node asks; usually empty
    */
   record Heartbeat(
       long session,
@@ -135,10 +137,12 @@ public sealed interface ToManager {
       boolean closing,
       @Nullable Instant clock,
       List<String> deleted,
-      @Nullable List<Volumes.Held> volumes)
+      @Nullable List<Volumes.Held> volumes,
+      List<ImageUse> images)
       implements ToManager {
     public Heartbeat {
       deleted = deleted == null ? List.of() : List.copyOf(deleted);
+      images = images == null ? List.of() : List.copyOf(images);
     }
 
     /** Creates a heartbeat without any inventory. */
@@ -148,7 +152,7 @@ public sealed interface ToManager {
         boolean closing,
         @Nullable Instant clock,
         List<String> deleted) {
-      this(session, sent, closing, clock, deleted, null);
+      this(session, sent, closing, clock, deleted, null, List.of());
     }
 
     /** Of a node that has deleted nothing. */

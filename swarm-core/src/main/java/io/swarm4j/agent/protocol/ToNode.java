@@ -1,5 +1,6 @@
 package io.swarm4j.agent.protocol;
 
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,19 +52,20 @@ public sealed interface ToNode {
   }
 
   /**
-   * Acknowledges a heartbeat, which renews the node's lease.
+   * A heartbeat was heard.
    *
-   * @param next the time until the next heartbeat is due
-   * @param assignments the number of {@link Assignments} messages that the manager has sent in this
-   *     session. A node that has received fewer has missed one and must register again
-   * @param failover the swarm's failover time, or null if the swarm has none
-   * @param unconfirmed how long ago a majority last confirmed the leader. The node shortens its
-   *     lease by this time
-   * @param sent the send time from the acknowledged heartbeat
-   * @param spread the period over which nodes should spread their reconnection if they lose this
-   *     leader
-   * @param clock the swarm's current time, or null from leaders of older versions
-   * @param deletions the orders to delete volumes that the node has not confirmed yet
+   * @param next time until the next one is due
+   * @param assignments how many {@link Assignments} the manager has sent in this session before; a
+   *     node that has got fewer has missed something and must register anew
+   * @param failover as in {@link Registered}
+   * @param unconfirmed as in {@link Registered}
+   * @param sent what the heartbeat said of itself
+   * @param spread the time over which nodes shall spread their return if they lose this leader
+   * @param clock the swarm's time; null from older leaders
+   * @param deletions data that the node shall delete
+   * @param answersImages whether the heartbeat asked about images; false from older leaders
+   * @param unneededImages those of the heartbeat's image uses that no spec names any more
+   * @param abandonedImages those of the heartbeat's image uses whose scope has been removed
    */
   record HeartbeatHeard(
       long session,
@@ -74,10 +76,41 @@ public sealed interface ToNode {
       @Nullable Instant sent,
       @Nullable Duration spread,
       @Nullable Instant clock,
-      List<String> deletions)
+      List<String> deletions,
+      boolean answersImages,
+      List<ImageUse> unneededImages,
+      List<ImageUse> abandonedImages)
       implements ToNode {
     public HeartbeatHeard {
       deletions = deletions == null ? List.of() : List.copyOf(deletions);
+      unneededImages = unneededImages == null ? List.of() : List.copyOf(unneededImages);
+      abandonedImages = abandonedImages == null ? List.of() : List.copyOf(abandonedImages);
+    }
+
+    /** Creates an answer that says nothing about images. */
+    public HeartbeatHeard(
+        long session,
+        Duration next,
+        long assignments,
+        @Nullable Duration failover,
+        @Nullable Duration unconfirmed,
+        @Nullable Instant sent,
+        @Nullable Duration spread,
+        @Nullable Instant clock,
+        List<String> deletions) {
+      this(
+          session,
+          next,
+          assignments,
+          failover,
+          unconfirmed,
+          sent,
+          spread,
+          clock,
+          deletions,
+          false,
+          List.of(),
+          List.of());
     }
 
     /** Creates a heartbeat acknowledgement that does not ask the node to delete any volumes. */

@@ -1,6 +1,7 @@
 package io.swarm4j.assembly.internal;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -128,6 +130,16 @@ public final class CompositeRuntime implements Runtime {
   @Override
   public CompletionStage<List<Volumes.Held>> heldVolumes() {
     return fromAll(Runtime::heldVolumes);
+  }
+
+  @Override
+  public List<ImageUse> imageUses() {
+    return runtimes.stream().flatMap(runtime -> runtime.imageUses().stream()).toList();
+  }
+
+  @Override
+  public void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {
+    runtimes.forEach(runtime -> runtime.releaseImages(unneeded, abandoned));
   }
 
   @Override

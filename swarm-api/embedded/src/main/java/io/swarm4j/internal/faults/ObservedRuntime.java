@@ -1,6 +1,7 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
@@ -13,6 +14,7 @@ import io.swarm4j.time.internal.Callbacks;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,6 +95,16 @@ final class ObservedRuntime implements Runtime {
   @Override
   public CompletionStage<List<Volumes.Held>> heldVolumes() {
     return runtime.heldVolumes();
+  }
+
+  @Override
+  public List<ImageUse> imageUses() {
+    return runtime.imageUses();
+  }
+
+  @Override
+  public void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {
+    runtime.releaseImages(unneeded, abandoned);
   }
 
   @Override
