@@ -6,7 +6,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 
 /**
  * Records when the task of one slot was restarted, and how many consecutive tasks failed quickly. A
@@ -20,7 +19,7 @@ final class RestartHistory {
    * The times of the latest restarts. At most {@code maxAttempts} are kept, because older restarts
    * cannot affect the policy's decision.
    */
-  private final ArrayDeque<Instant> restarts = new ArrayDeque<>(0);
+  private final Attempts restarts = new Attempts(256);
 
   private int quickFailures;
 
@@ -66,12 +65,14 @@ final class RestartHistory {
    */
   private long countedRestarts(RestartPolicy policy, Instant at) {
     if (policy.window().isZero()) {
-      return restarts.size();
+      return restarts.total();
     }
-    Instant oldest = at.minus(policy.window());
-    return restarts.stream()
-        .filter(restart -> restart.isAfter(oldest) && !restart.isAfter(at))
-        .count();
+    return restarts.between(at.minus(policy.window()), at);
+  }
+
+  /** Adds the restarts whose tasks no longer exist, as {@link DeletedAttempts} has stored them. */
+  void recall(String deletedAttempts) {
+    restarts.addAll(deletedAttempts);
   }
 
   /**
@@ -80,10 +81,8 @@ final class RestartHistory {
    */
   void restarted(RestartPolicy policy, Task old, Instant at) {
     if (policy.maxAttempts() > 0 && endedByItself(old)) {
-      restarts.add(at);
-      if (restarts.size() > policy.maxAttempts()) {
-        restarts.remove();
-      }
+      restarts.add(at, 1);
+      restarts.keepNewest(policy.maxAttempts());
     }
     Duration life = Duration.between(old.meta().createdAt(), at);
     boolean stable = life.compareTo(policy.backoff().stableAfter()) >= 0;

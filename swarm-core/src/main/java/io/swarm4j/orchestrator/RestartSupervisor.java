@@ -85,6 +85,9 @@ public final class RestartSupervisor implements Reconciler {
     RestartPolicy policy = tx.specOf(newest).task().effectiveRestart();
     RestartHistory history =
         histories.of(service.id(), slot, newest.specVersion(), newest.iteration());
+    if (policy.maxAttempts() > 0) {
+      history.recall(DeletedAttempts.of(tx, newest));
+    }
     for (int i = 1; i < tasks.size(); i++) {
       Task old = tasks.get(i - 1);
       Task next = tasks.get(i);

@@ -13,6 +13,7 @@ import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,23 +23,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes finished tasks and removed services from the store.
+ * Forgets tasks that are over: those that shall leave no history at once, others when their slot
+ * has more than {@code taskHistoryLimit} tasks (or one more than the restart attempts up to a
+ * bound, where those are limited), the oldest first. Removed services follow their last task, and
+ * do not wait for those of a node that is down: it ends them when it is back, as it does all tasks
+ * that it is not told to run.
  *
- * <p>A task with the desired state {@code REMOVE} is deleted as soon as it has terminated. Other
- * finished tasks are deleted, oldest first, when their slot has more than {@code taskHistoryLimit}
- * tasks. If the restart policy sets a maximum number of attempts, that number plus one replaces
- * {@code taskHistoryLimit}. For a job, the limit applies to each run.
- *
- * <p>A removed service is deleted together with its last task. Its tasks on a node that is down are
- * deleted without waiting for the node, because a returning node stops all tasks that are not
- * assigned to it. The exception is a task that must never run at the same time as its replacement,
- * which is kept until it has terminated.
- *
- * <p>Finished tasks are kept if later decisions depend on them. Failed tasks that count as restart
- * attempts are deleted later than tasks that only moved to another node. A slot that gets no new
- * task keeps its last task, and a job keeps its completed tasks.
+ * <p>What the state has to tell it keeps: the crashes that count as attempts outlast tasks that had
+ * to move, a slot that is not filled again keeps its last task, and a job what it has completed.
+ * The tasks of a job are counted for each run.
  */
 public final class TaskReaper implements Reconciler {
+  /** However many attempts a policy allows, a slot keeps the tasks of this many, or its history. */
+  private static final int KEPT_ATTEMPTS = 10;
+
+  /** The services that may have {@link DeletedAttempts}; the tasks of others cost no look-up. */
+  private final Set<ServiceId> withDeletedAttempts = new HashSet<>();
+
   private final Set<Slot> dirty = new LinkedHashSet<>();
   private final Set<ServiceId> removed = new LinkedHashSet<>();
 
@@ -60,6 +61,7 @@ public final class TaskReaper implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    withDeletedAttempts.addAll(DeletedAttempts.tidy(tx));
     for (Service service : tx.services()) {
       markSlots(tx, service);
       if (service.isRemoved()) {
@@ -77,6 +79,9 @@ public final class TaskReaper implements Reconciler {
     for (Change change : changes) {
       if (change.latest() instanceof Task task) {
         if (change.after() == null) {
+          if (withDeletedAttempts.contains(task.serviceId())) {
+            DeletedAttempts.forgetIfLast(tx, task);
+          }
           Service service = tx.service(task.serviceId());
           if (service != null && service.isRemoved()) {
             removed.add(service.id());
@@ -92,6 +97,10 @@ public final class TaskReaper implements Reconciler {
                 || (attempts(service) > 0 && before.specVersion() != service.specVersion()))) {
           markSlots(tx, service);
         }
+      } else if (change.before() instanceof Service gone) {
+        if (withDeletedAttempts.remove(gone.id())) {
+          DeletedAttempts.tidy(tx);
+        }
       } else if (change.after() instanceof Node node) {
         if (isDown(node) && !isDown((Node) change.before())) {
           tx.tasksOn(node.id()).stream()
@@ -100,7 +109,8 @@ public final class TaskReaper implements Reconciler {
         }
       } else if (change.before() instanceof Cluster before
           && change.after() instanceof Cluster after
-          && before.spec().taskHistoryLimit() != after.spec().taskHistoryLimit()) {
+          && (before.spec().taskHistoryLimit() != after.spec().taskHistoryLimit()
+              || before.featureLevel() != after.featureLevel())) {
         tx.services().forEach(service -> markSlots(tx, service));
       }
     }
@@ -167,7 +177,7 @@ public final class TaskReaper implements Reconciler {
   }
 
   @SuppressWarnings("ReferenceEquality") // The task is an element of the same list.
-  private static void trim(Transaction tx, @Nullable Service service, List<Task> tasks, int limit) {
+  private void trim(Transaction tx, @Nullable Service service, List<Task> tasks, int limit) {
     if (tasks.size() <= limit) {
       return;
     }
@@ -190,7 +200,13 @@ public final class TaskReaper implements Reconciler {
             .thenComparing(task -> task.status().at())
             .thenComparing(Task::id));
     int surplus = Math.min(over.size() - needed, tasks.size() - limit);
-    over.stream().limit(surplus).forEach(task -> tx.delete(task.id()));
+    for (Task task : over.subList(0, surplus)) {
+      if (service != null && isAttempt(service, task) && limit <= attempts(service)) {
+        DeletedAttempts.add(tx, task, attempts(service));
+        withDeletedAttempts.add(service.id());
+      }
+      tx.delete(task.id());
+    }
   }
 
   /** Checks whether a terminated task counts towards the restart policy's limit of attempts. */
@@ -207,12 +223,21 @@ public final class TaskReaper implements Reconciler {
 
   private static int limit(Transaction tx, @Nullable Service service) {
     int attempts = service == null ? 0 : attempts(service);
-    return attempts > 0 ? attempts + 1 : tx.cluster().spec().taskHistoryLimit();
+    int history = tx.cluster().spec().taskHistoryLimit();
+    if (attempts == 0) {
+      return history;
+    }
+    int kept =
+        history >= 0 && DeletedAttempts.canBeStored(tx)
+            ? Math.min(attempts, Math.max(history, KEPT_ATTEMPTS))
+            : attempts;
+    return kept == Integer.MAX_VALUE ? kept : kept + 1;
   }
 
   @Override
   public void end() {
     dirty.clear();
+    withDeletedAttempts.clear();
     removed.clear();
   }
 }

@@ -13,6 +13,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskId;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Feature({"F03", "I02"})
@@ -308,5 +310,33 @@ class RestartTest {
   private static ServiceSpec restarting(RestartPolicy policy) {
     ServiceSpec spec = ServiceSpec.of("svc", "nginx");
     return spec.withTask(spec.task().withRestart(policy));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 31", "3600, 31", "1, 60"})
+  void manyAttemptsKeepFewTasksAndANewLeaderStillCountsThemAll(int windowMinutes, int expected) {
+    TestSwarm several = new TestSwarm(1, MemoryLog.group(2), EndpointGate.OPEN).joinWorkers(2);
+    RestartPolicy often =
+        RestartPolicy.builder()
+            .maxAttempts(30)
+            .delay(Duration.ZERO)
+            .window(Duration.ofMinutes(windowMinutes))
+            .build();
+    ServiceId service = several.create(restarting(often));
+
+    int ran = 0;
+    while (ran < 60 && !several.running(service).isEmpty()) {
+      several.exit(several.running(service).get(0), 1);
+      if (++ran == 25) {
+        several.closeLeader();
+      }
+      several.pass(Duration.ofMinutes(10));
+      assertThat(several.slot(service, 1)).hasSizeLessThanOrEqualTo(12);
+    }
+
+    assertThat(ran).isEqualTo(expected);
+    several.update(service, spec -> spec.withReplicas(0));
+    several.pass(Duration.ofMinutes(1));
+    assertThat(several.view().objects()).noneMatch(StoredRecord.class::isInstance);
   }
 }
