@@ -77,6 +77,10 @@ public final class EngineApi implements AutoCloseable {
   private final HttpServer server;
   private final PerSwarm<Dashboard> dashboard;
   private final @Nullable LocalEngine engine;
+
+  /** The engine that asks registries for tenants, if that is not {@link #engine}. */
+  private final @Nullable LocalEngine registries;
+
   private final Endpoint endpoint;
   private final Endpoint withoutEngine;
   private final Authenticator authenticator;
@@ -89,6 +93,10 @@ public final class EngineApi implements AutoCloseable {
     Time time = builder.seat.time();
     List<Listen> listens = builder.listens.stream().map(Supplier::get).toList();
     engine = builder.engine == null ? null : new LocalEngine(name, time, builder.engine);
+    registries =
+        builder.registries == null
+            ? null
+            : new LocalEngine(name + "-registries", time, builder.registries);
     endpoint = new Endpoint(builder.seat, builder.strict, engine, false);
     withoutEngine = new Endpoint(builder.seat, builder.strict, null, true);
     authenticator = new Authenticator(builder.tokens, builder.certificates);
@@ -100,6 +108,7 @@ public final class EngineApi implements AutoCloseable {
             endpoint.access(),
             authenticator,
             budget,
+            registries == null ? engine : registries,
             request -> forOperator(request, withoutEngine));
     dashboard = new PerSwarm<>(builder.seat, swarm -> new Dashboard(Access.allScopes(swarm)));
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
@@ -263,6 +272,9 @@ public final class EngineApi implements AutoCloseable {
     if (engine != null) {
       engine.close();
     }
+    if (registries != null) {
+      registries.close();
+    }
   }
 
   /**
@@ -278,6 +290,7 @@ public final class EngineApi implements AutoCloseable {
     private final Set<String> names = new HashSet<>();
     private boolean strict;
     private @Nullable EngineAddress engine;
+    private @Nullable EngineAddress registries;
     private @Nullable Supplier<String> metrics;
     private @Nullable Function<String, Optional<Caller>> tokens;
     private @Nullable Function<X509Certificate, Optional<Caller>> certificates;
@@ -452,12 +465,19 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Sets the source of the {@code /metrics} response. By default, {@code /metrics} responds with
-     * status 404.
+     * Sets the engine through which tags and logins of tenants are checked with their registries.
+     * No other request reaches that engine. By default the {@link #engine} of the node does that.
+     * Without either, the swarm's image resolver resolves tags, and logins are not checked.
      *
-     * @param text returns the metrics in the Prometheus text format, and is called for each request
-     * @return this builder
+     * @see io.swarm4j.model.ScopePolicy#checksImages
+     * @since 0.5.0
      */
+    public Builder registriesThrough(EngineAddress address) {
+      registries = Objects.requireNonNull(address, "address");
+      return this;
+    }
+
+    /** Writes what {@code /metrics} answers, in the text format of Prometheus. */
     public Builder metrics(Supplier<String> text) {
       metrics = text;
       return this;

@@ -42,7 +42,7 @@ class TenantRegistriesTest {
     fixture =
         new TenantFixture(
             builder ->
-                builder.engine(
+                builder.registriesThrough(
                     EngineAddress.of("tcp://127.0.0.1:" + engine.getAddress().getPort())));
     ann = fixture.token("ann", "acme", ScopeRole.DEPLOY);
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.server;
 
+import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.Check;
@@ -66,12 +67,19 @@ final class ApiOptions {
    * endpoint is a separate server, so that remote clients cannot use up the connections of the Unix
    * socket.
    */
-  AutoCloseable serve(NodeSeat seat, Supplier<String> metrics, PrintStream out) {
+  AutoCloseable serve(
+      NodeSeat seat,
+      Supplier<String> metrics,
+      @Nullable EngineAddress containers,
+      PrintStream out) {
     if (address == null) {
       return () -> {};
     }
     EngineApi.Builder builder = EngineApi.of(seat).tls(address).metrics(metrics);
     builder.hostName(seat.hostname());
+    if (containers != null) {
+      builder.registriesThrough(containers);
+    }
     names().forEach(builder::hostName);
     EngineApi api = builder.start();
     out.println("API with TLS: " + api.hosts().get(0));

@@ -301,7 +301,7 @@ public class NodeCommand implements Callable<Integer> {
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);
-          AutoCloseable secured = remote.serve(seat, metrics, out);
+          AutoCloseable secured = remote.serve(seat, metrics, runtime.engine(images), out);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         metrics.follow();
         work.accept(node, signal);

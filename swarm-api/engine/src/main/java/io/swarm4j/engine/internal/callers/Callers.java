@@ -12,6 +12,7 @@ import io.swarm4j.engine.internal.budget.ClientBudget;
 import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.engine.internal.callers.OpenStreams.Grant;
 import io.swarm4j.engine.internal.callers.Tenants.Tenant;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the requests that carry a token or a client certificate. The credential is checked for
@@ -65,6 +67,7 @@ public final class Callers implements AutoCloseable {
       Access access,
       Authenticator authenticator,
       ClientBudget budget,
+      @Nullable LocalEngine registries,
       Function<Request, CompletionStage<Response>> operator) {
     this.seat = access.seat();
     this.access = access;
@@ -72,7 +75,7 @@ public final class Callers implements AutoCloseable {
     this.operator = operator;
     this.loop = seat.time().newLoop(name + "-callers");
     this.work = new BlockingWork(seat.time(), name + "-caller", loop);
-    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop, budget, access.engine()));
+    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop, budget, registries));
   }
 
   /**
