@@ -208,10 +208,14 @@ final class ChannelSink implements Sink {
   @Override
   public void abort() {
     if (channel.eventLoop().inEventLoop() && sending.get()) {
-      channel.eventLoop().execute(channel::close); // after the batch that is about to be written
+      channel.eventLoop().execute(this::close); // after the batch that is about to be written
     } else {
-      channel.close();
+      close();
     }
+  }
+
+  private void close() {
+    var unused = channel.close();
   }
 
   @Override

@@ -200,7 +200,14 @@ public final class HttpServer implements AutoCloseable {
         channel.remoteAddress() instanceof InetSocketAddress remote
             ? remote.getAddress().getHostAddress()
             : "local";
-    ClientConnections.Connection share = budgeted.connections().accept(address, channel::close);
+    ClientConnections.Connection share =
+        budgeted
+            .connections()
+            .accept(
+                address,
+                () -> {
+                  var unused = channel.close();
+                });
     channel.closeFuture().addListener(closed -> share.closed());
     if (channel instanceof UnixChannel) {
       share.belongsToOperator();

@@ -36,7 +36,7 @@ record DistributionRoute(Access access) {
     String login = call.request().header(RegistryHeader.NAME);
     LocalEngine engine = access.engine();
     if (engine == null) {
-      ImageResolver resolver = resolver(call, name);
+      ImageResolver resolver = resolver(name);
       return (RegistryHeader.isAbsent(call)
               ? ServiceLogins.resolve(resolver, name, storedLogins(name))
               : resolver.resolve(name, login))
@@ -52,7 +52,7 @@ record DistributionRoute(Access access) {
                     : withStoredLogins(engine, name, answer));
   }
 
-  private ImageResolver resolver(Call call, String image) {
+  private ImageResolver resolver(String image) {
     TenantRegistries registries = access.registries();
     if (registries != null) {
       return registries.resolver(image);
