@@ -241,13 +241,14 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program that declares whether it only accepts connections, as a database
-   * does. The default is false.
+   * Returns a copy of this program that declares whether it only accepts connections and never
+   * opens any, as is typical of a database. The default is false.
    *
-   * <p>Injecting a network {@linkplain Faults fault} is rejected if a native program could bypass
-   * the fault. Normally, the hosts and ports in the program's arguments and variables count as
-   * connections that it could open. For a program that only accepts connections, they are ignored.
-   * A connection that the program has actually opened still causes the rejection.
+   * <p>This setting matters when a test injects a network {@linkplain Faults fault}. A fault cannot
+   * intercept the outgoing connections of a native program, so the fault is rejected if such a
+   * program could bypass it. By default, the program is assumed to connect to the hosts and ports
+   * that its arguments and variables mention. Passing true disables that assumption. A connection
+   * that the program has actually opened still causes the rejection.
    *
    * @since 0.5.0
    */

@@ -45,8 +45,8 @@ final class ScalingController implements Controller {
   private static final Duration MAX_PAUSE = INTERVAL.multipliedBy(4);
 
   /**
-   * The relative deviation of the load from the target up to which the replica count is not
-   * changed.
+   * The fraction by which the load may deviate from its target without causing a change of the
+   * replica count.
    */
   private static final double TOLERANCE = 0.1;
 

@@ -68,7 +68,10 @@ final class Backoff {
     spread = Duration.ZERO;
   }
 
-  /** Returns the delay before the next attempt, and increases the range for later attempts. */
+  /**
+   * Returns a random delay before the next attempt, and raises the upper bound of the delay for
+   * later attempts.
+   */
   Duration next(NodeTiming timing) {
     Duration longest = timing.maxBackoff();
     range = shorter(FIRST.plus(range.multipliedBy(2)), longest);

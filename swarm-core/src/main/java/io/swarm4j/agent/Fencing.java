@@ -46,8 +46,8 @@ final class Fencing {
   private NodeTiming timing = NodeTiming.of(ClusterSpec.DEFAULT);
 
   /**
-   * The time at which the node sent the latest message that a leader has acknowledged. {@code
-   * StopAfter} policies count from this time.
+   * The time at which this node sent the latest message that a leader has acknowledged. A task with
+   * a {@code StopAfter} policy is stopped when the policy's time limit has passed since then.
    */
   private MonotonicTime answered;
 

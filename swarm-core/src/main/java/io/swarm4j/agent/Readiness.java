@@ -49,8 +49,8 @@ final class Readiness implements HealthChecks.Listener {
   }
 
   /**
-   * Applies a change to the container status of a task that has not ended, and reports the result
-   * if it differs.
+   * Applies {@code change} to the task's container status, and reports the new status if it differs
+   * from the old one. Does nothing if the task has ended or has no container status yet.
    */
   private void amend(UnaryOperator<ContainerStatus> change) {
     ContainerStatus running = run.status().container();

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record ClockVotes(Store store, Loop loop) {
   /**
-   * Records the clock reading of a node if the node is a manager. Nodes of earlier versions send no
-   * reading, and are assumed to agree with the leader's clock.
+   * Records the current time that a node has reported, if the node is a manager. Nodes that run
+   * earlier Swarm4J versions report no time, and their clocks are assumed to agree with the
+   * leader's clock.
    */
   void add(NodeId id, @Nullable Instant reading) {
     if (loop instanceof SwarmClock clock && isManager(store.view().node(id))) {

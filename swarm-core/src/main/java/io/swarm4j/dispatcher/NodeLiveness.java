@@ -57,9 +57,11 @@ final class NodeLiveness {
   private static final double HEARTBEAT_JITTER = 0.1;
 
   /**
-   * The time over which nodes spread their reconnection attempts, for each open session. Agents
-   * take a total of 500 ms as the sign that the swarm is large enough for the leader to give them
-   * extra time (see {@link ReconnectGrace}).
+   * The time that each connected node adds to the period over which nodes spread their reconnection
+   * attempts.
+   *
+   * <p>Agents also infer the swarm's size from that period. If it is at least 500 ms, they assume a
+   * large swarm, whose leader gives them extra time to reconnect. See {@link ReconnectGrace}.
    */
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 

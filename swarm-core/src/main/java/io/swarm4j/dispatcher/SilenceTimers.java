@@ -26,7 +26,7 @@ final class SilenceTimers {
    * Creates the timers.
    *
    * @param expired called for each node that has been silent for so long that its lease has
-   *     expired, so that the tasks which depend on the lease must have stopped
+   *     expired. By then, the node must have stopped all tasks that need the lease
    */
   SilenceTimers(Loop loop, Consumer<NodeId> expired) {
     this.loop = loop;
@@ -34,9 +34,9 @@ final class SilenceTimers {
   }
 
   /**
-   * Restarts the timer that measures how long a node has been silent, because the node may have
-   * been granted a lease just now. If the swarm has no failover time configured, only cancels the
-   * timer.
+   * Restarts the timer that detects the expiry of a node's lease. A lease is a time-limited
+   * permission to run tasks, and the node may have been granted a new one just now. If the swarm
+   * has no failover time configured, this method only cancels the timer.
    */
   void renew(NodeId node, NodeTiming timing) {
     cancel(node);

@@ -34,9 +34,9 @@ final class StatusMerge {
   }
 
   /**
-   * Stops traffic to the tasks that are stored as running but are missing from the inventory of a
-   * registering node, by marking them as lost. The node's first report then provides their final
-   * state.
+   * Marks tasks as lost if the store has them as running on a node, but the node does not list them
+   * when it registers. This stops traffic to these tasks. Their final state arrives later, in the
+   * node's first status report.
    */
   static void markMissing(Transaction tx, Node node, ToManager.Inventory inventory) {
     Set<TaskId> present = new HashSet<>(inventory.tasks());
@@ -61,7 +61,8 @@ final class StatusMerge {
     }
     TaskStatus merged =
         keepingHold(
-            // Truncates long texts here, because agents up to version 0.3.0 do not.
+            // Truncate long error texts on the manager, because agents up to version 0.3.0 send
+            // them in full.
             task, Redactor.cut(redacted(tx, task, reported)));
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));

@@ -21,7 +21,10 @@ import java.lang.annotation.Target;
 @Target({ElementType.FIELD, ElementType.TYPE, ElementType.RECORD_COMPONENT})
 public @interface SinceLevel {
 
-  /** The value of {@link #instead} that omits a record component at lower feature levels. */
+  /**
+   * A value for {@link #instead} that applies to record components. It means that the component is
+   * omitted when the record is written for a lower feature level.
+   */
   String NOTHING = "nothing";
 
   /** {@return the first feature level that supports the annotated element} */

@@ -47,7 +47,8 @@ public record TaskId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // The upper 32 bits of lo are random, so the hash code is random too.
+    // This is well distributed, because the upper 32 bits of lo are random.
+    return Long.hashCode(lo);
   }
 
   @Override

@@ -100,8 +100,10 @@ final class AddressHandover {
   }
 
   /**
-   * Checks whether the service is about to release an address anyway, because one of its tasks is
-   * stopping on a reachable node, or is already taking over from another task.
+   * Checks whether some task of the same service as {@code next} is about to release an IP address.
+   * This is the case if a task with an address is stopping on a reachable node. It is also the case
+   * if a replacement task already has its address, and the task that it replaces has yet to be
+   * stopped.
    */
   private static boolean isAboutToBeFreed(Transaction tx, Task next) {
     return tx.tasksOf(next.serviceId()).stream()

@@ -239,9 +239,9 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   /**
-   * Returns whether a request has re-created an object that an earlier request in the same
-   * transaction deleted. A commit has only one change for each object, so watchers would never see
-   * the deletion.
+   * Returns whether the latest request has re-created an object that an earlier request in the same
+   * transaction deleted. Such a request must be deferred to the next transaction. A commit has only
+   * one change for each object, so watchers would otherwise never see the deletion.
    */
   private static boolean recreates(
       StoreTransaction tx, StoreTransaction.Savepoint before, State atStart) {

@@ -47,7 +47,7 @@ public final class GuestTasks implements Reconciler {
   private static boolean isRefused(Task task) {
     return task.state() == TaskState.PENDING
         && !task.status().err().isEmpty()
-        // Only in the default scope, so that a tenant cannot bypass its quota by labelling a
+        // Exclude the tasks of tenants. Otherwise a tenant could bypass its quota by labelling a
         // service as a standalone container.
         && task.scope().isEmpty();
   }

@@ -102,11 +102,10 @@ final class Holds {
   }
 
   /**
-   * Returns the status of a service's update that is waiting for jobs, canaries or approval (a held
-   * release).
+   * Returns the status of a service's update that is waiting for jobs, canaries or approval.
    *
    * @param verb the requested operation, for the error message
-   * @throws ConflictException if the service has no held release
+   * @throws ConflictException if the service has no such update
    */
   static Hold required(Service service, String verb) {
     Hold hold = service.hold();

@@ -226,7 +226,8 @@ public final class JobScheduler implements Reconciler {
   private static List<Instant> wanted(JobSchedule schedule, List<Instant> dues, boolean onTime) {
     int last = dues.size() - 1;
     if (schedule.concurrency() == Concurrency.REPLACE && last > 0) {
-      // Keeps only the last due time, because its run would replace the earlier runs anyway.
+      // Several runs are due, but each run would replace the previous one. Start only the last of
+      // them.
       return wanted(schedule, dues.subList(last, last + 1), onTime);
     }
     return switch (schedule.missedRuns()) {

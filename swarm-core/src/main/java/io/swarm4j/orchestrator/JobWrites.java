@@ -146,9 +146,12 @@ public final class JobWrites {
   }
 
   /**
-   * Returns the most recently finished runs of a job that allows concurrent runs. The runs are
-   * selected by end time, and at least as many are returned as can finish at once. Keeping these
-   * runs lets a caller see the result of a long run, however many short runs started after it.
+   * Returns the most recently finished runs of a job that allows concurrent runs, so that they stay
+   * in the job's history. The number of runs is limited to the larger of the policy's {@code
+   * keepRuns} and {@code concurrentRuns}.
+   *
+   * <p>The runs are selected by end time rather than start time. A caller can therefore see the
+   * result of a long run, however many short runs started after it.
    */
   private static Set<JobRun> endedLast(List<JobRun> runs, JobPolicy policy) {
     return runs.stream()

@@ -62,7 +62,10 @@ final class Moves {
    */
   private final Map<ServiceId, Set<TaskId>> underWay = new LinkedHashMap<>();
 
-  /** The tasks whose successor has failed, and that are waiting for the retry delay to pass. */
+  /**
+   * The tasks that could not move to another node because their replacement failed. Each task stays
+   * in this set until the delay before its next attempt has passed.
+   */
   private final Set<TaskId> retries = new HashSet<>();
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
@@ -169,9 +172,10 @@ final class Moves {
   }
 
   /**
-   * Checks whether the move to a successor is still in progress, and so counts against the
-   * service's limit of parallel moves. A successor that no node accepts does not count, so that it
-   * does not block other moves.
+   * Checks whether a task's move to another node is still in progress, and so counts against the
+   * service's limit of parallel moves. {@code successor} is the new task that replaces the moving
+   * task. A move does not count while no node can run the new task, so that it does not block other
+   * moves.
    */
   private static boolean isUnderWay(State state, @Nullable Task successor) {
     return successor != null
@@ -387,7 +391,10 @@ final class Moves {
     };
   }
 
-  /** Starts queued moves of a service, up to its limit of parallel moves. */
+  /**
+   * Starts moving the service's queued tasks to other nodes, until the service reaches its limit of
+   * parallel moves.
+   */
   private void advance(Transaction tx, Service service) {
     Map<TaskId, Departure> waiting = leaving.get(service.id());
     if (waiting == null) {

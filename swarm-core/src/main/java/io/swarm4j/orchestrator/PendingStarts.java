@@ -262,8 +262,9 @@ final class PendingStarts {
   }
 
   /**
-   * Schedules the timeout after which new tasks stop waiting for a predecessor. There is no timeout
-   * if the predecessor must never overlap with its replacement (is fenced).
+   * Schedules the timeout after which new tasks start even though the task that they replace has
+   * not terminated. No timeout is scheduled if the service forbids the old and the new task from
+   * ever running at the same time.
    */
   private void giveUpLater(Transaction tx, TaskId predecessor) {
     Task task = tx.task(predecessor);
@@ -314,8 +315,8 @@ final class PendingStarts {
     start.delayPassed = true;
     Task task = starts.get(start.task) == start ? tx.task(start.task) : null;
     if (task != null && task.state().isTerminal()) {
-      // Reports that the task terminated while it was waiting to start. Its replacement will wait
-      // for the same predecessors.
+      // The task terminated during its restart delay, so notify the listener that replaces it. The
+      // replacement will wait for the same old tasks to stop as this task did.
       overdue.accept(task, tx);
     } else if (start.mayGo()) {
       release(start, tx);

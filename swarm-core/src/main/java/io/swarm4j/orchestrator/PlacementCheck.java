@@ -57,7 +57,8 @@ final class PlacementCheck {
         return false;
       }
     }
-    for (Task task : old) { // Try the nodes of the old tasks first, because they usually qualify.
+    // Try the nodes of the old tasks first, because they can usually run the new task too.
+    for (Task task : old) {
       Node own = task.nodeId() == null ? null : state.node(task.nodeId());
       if (own != null && takes(own, Set.of())) {
         return true;

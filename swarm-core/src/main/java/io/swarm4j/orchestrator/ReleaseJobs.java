@@ -38,13 +38,15 @@ final class ReleaseJobs {
   record Progress(Hold hold, String awaited, boolean failed) {}
 
   /**
-   * Returns, for each job that must precede a service's update, the number of the first run that
-   * counts for the update.
+   * Determines which job runs a service's update waits for. The update policy names jobs that must
+   * run before the update. The result maps each job's name to the number of the earliest run that
+   * satisfies this requirement.
    *
-   * <p>This is normally the job's next run. A job that runs whenever its spec changes may have been
-   * updated just before the service, in which case its latest run counts.
+   * <p>This is normally the job's next run. However, a job that runs whenever its spec changes may
+   * have been updated just before the service. In that case the job's latest run is used.
    *
-   * @param lastChange a run that has already started counts only if it started after this revision
+   * @param lastChange a store revision. A run that has already started is used only if it started
+   *     after this revision
    */
   static Map<String, Integer> firstRuns(State state, Service service, long lastChange) {
     Map<String, Integer> first = new LinkedHashMap<>();
@@ -63,8 +65,9 @@ final class ReleaseJobs {
   }
 
   /**
-   * Returns the revision at which the first task of a run was created. Returns the job's version
-   * for an active run without tasks, and 0 for a finished run without tasks.
+   * Returns the store revision at which a job run began, which is when its first task was created.
+   * If the run has no tasks, returns the revision of the job's last change for an active run, and 0
+   * for a finished run.
    */
   private static long beganAt(State state, Service job, JobRun run) {
     return state.tasksOf(job.id()).stream()
@@ -90,9 +93,9 @@ final class ReleaseJobs {
   }
 
   /**
-   * Checks whether a task belongs to a job that a service's update is waiting for, and has been
-   * assigned to a node. If such a task is lost with its node, a replacement might do the job's work
-   * a second time.
+   * Checks whether a job's task may already have done work that must not be repeated. This is the
+   * case if the task has been assigned to a node, and some service's update is waiting for the job.
+   * If such a task is lost with its node, a replacement might do the work a second time.
    */
   static boolean mayHaveWorked(State state, Service job, Task task) {
     return task.iteration() > 0

@@ -155,7 +155,8 @@ final class Releases {
           State.UPDATING,
           "waits for " + jobs.awaited());
     } else if (hold.stableVersion() == 0) {
-      // Ends the wait without canaries, because the service is new and has no tasks to replace.
+      // The service is new and has no tasks to replace, so let its tasks start without running
+      // canaries first.
       tx.put(present.withoutHold().withoutUpdateStatus());
     } else {
       runCanaries(tx, Canaries.resize(tx, present, Canaries.wanted(tx, present)), jobs.hold());

@@ -67,8 +67,9 @@ final class ReplicatedServices {
   }
 
   /**
-   * Adjusts the number of slots to {@code replicas} and repairs their tasks. Returns false if the
-   * transaction became full before all work was done.
+   * Scales a service to {@code replicas} slots, and repairs the tasks in these slots. Each slot
+   * holds one replica. Returns false if work remains because the transaction has reached its size
+   * limit.
    */
   boolean reconcile(Transaction tx, Service service, int replicas) {
     Plan plan = plans.get(service.id());

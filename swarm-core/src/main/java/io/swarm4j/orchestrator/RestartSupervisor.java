@@ -71,7 +71,8 @@ public final class RestartSupervisor implements Reconciler {
             takeovers.consider(tx, task);
           }
         } else if (tasks.get(0).state() == TaskState.NEW) {
-          // Tracks a new task as well, because it may be competing for an IP address.
+          // Register a task in state NEW as well. It may be waiting for an IP address, and then
+          // competes with replacement tasks for the next address that is released.
           takeovers.consider(tx, tasks.get(0));
         }
       }
@@ -157,8 +158,9 @@ public final class RestartSupervisor implements Reconciler {
    * Handles a task whose program has exited or was killed but cannot terminate completely, for
    * example because a thread ignores interrupts.
    *
-   * <p>The slot's next task need not wait for such a task. It waits only if the two must never
-   * overlap (are fenced), or if the restart policy depends on how the task terminates.
+   * <p>The task's replacement normally starts without waiting for it. The replacement waits only in
+   * two cases. Either the service forbids the two tasks from running at the same time, or the
+   * restart policy depends on how the old task terminates.
    */
   private void lingers(Transaction tx, TaskId id) {
     Task task = tx.task(id);
@@ -186,9 +188,11 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Checks whether a task's restart delay is still running, even if the task has already
-   * terminated. Such a task must not be replaced before the delay has passed. Otherwise a task that
-   * fails during preparation would be retried in a tight loop.
+   * Checks whether the restart delay that precedes a task's start has yet to expire.
+   *
+   * <p>A task can terminate during that delay, for example if it fails during preparation. This
+   * method still returns true for such a task, which must not be replaced until the delay has
+   * expired. Otherwise the task would be retried in a tight loop.
    */
   boolean waits(Task task) {
     return starts.delays(task.id());
@@ -310,9 +314,11 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Checks whether a terminated task remains the last task of its slot, because the restart policy
-   * allows no replacement. A new spec version resets the count of attempts. If the restart
-   * condition forbids restarts, the task is replaced only when a new spec makes it outdated.
+   * Checks whether a terminated task will get no replacement because the restart policy allows
+   * none.
+   *
+   * <p>A task that is outdated by a new spec is always replaced, even if the restart condition
+   * forbids restarts. Any new version of the spec resets the count of restart attempts.
    */
   boolean isFinal(State state, Service service, Task ended) {
     return !OutdatedTasks.isOutdated(state, service, ended)

@@ -312,8 +312,8 @@ final class Rollout {
   }
 
   /**
-   * Adds a slot that could not be replaced earlier, unless the slot is already part of this
-   * roll-out.
+   * Adds a replica slot to this roll-out, unless the roll-out already includes it. This is used for
+   * a slot that was skipped because its node was paused.
    */
   void add(SlotKey slot) {
     if (!waiting.contains(slot)

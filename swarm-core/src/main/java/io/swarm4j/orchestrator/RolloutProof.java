@@ -14,8 +14,9 @@ final class RolloutProof {
   private RolloutProof() {}
 
   /**
-   * Checks whether a roll-out that has no task to replace can complete immediately. This is the
-   * case if the service has zero replicas, or a task of the current spec has already run.
+   * Checks whether an update that has no tasks to replace can complete immediately, without waiting
+   * for a task to show that the new spec works. This is the case if the service has zero replicas,
+   * or if a task of the current spec has already run.
    */
   static boolean isNeedless(State state, Service service) {
     return (service.spec().mode() instanceof ServiceMode.Replicated mode && mode.replicas() == 0)
@@ -49,8 +50,8 @@ final class RolloutProof {
   }
 
   /**
-   * Checks whether the service has a task of the current spec that either should be running or has
-   * terminated on its own.
+   * Checks whether any task has attempted to run the service's current spec. A task counts if it is
+   * meant to be running, or if it has terminated on its own.
    */
   static boolean hasAnyTried(State state, Service service) {
     return state.tasksOf(service.id()).stream()
@@ -59,8 +60,9 @@ final class RolloutProof {
   }
 
   /**
-   * Checks whether a task is running, or has terminated on its own after it had started and was
-   * healthy.
+   * Checks whether a task has shown that it can run. A running task has shown this once it listens
+   * on its declared ports. A terminated task counts if it had started, ended on its own, and was
+   * healthy or had no health status.
    */
   static boolean hasRun(Task task) {
     TaskHealth health = task.status().health();

@@ -164,10 +164,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Aborts a spec change that is still waiting for jobs, canaries or approval (a held release), and
-   * restores the spec that ran before it.
+   * Aborts a service update that is still waiting for jobs, canaries or approval, and restores the
+   * spec that ran before the update.
    *
-   * @throws ConflictException if no release is held, or the held release is the service's first
+   * @throws ConflictException if the service has no waiting update, or if it is waiting to run its
+   *     first spec and so has no earlier spec to restore
    */
   public static Service abort(Transaction tx, Service service) {
     if (Holds.required(service, "abort").stableVersion() == 0) {

@@ -196,8 +196,8 @@ public final class Takeovers {
   }
 
   /**
-   * Stops the predecessors of a task. A successor that is not running yet starts automatically when
-   * they have terminated.
+   * Stops the {@code earlier} tasks, which a new task replaces. If the new task is not running yet,
+   * it starts automatically when they have terminated.
    */
   private static void takeOver(Transaction tx, Takeover takeover, List<Task> earlier) {
     earlier.forEach(task -> end(tx, task, takeover));

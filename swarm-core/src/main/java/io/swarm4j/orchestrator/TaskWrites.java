@@ -15,8 +15,8 @@ final class TaskWrites {
   private TaskWrites() {}
 
   /**
-   * Orders a task to stop, unless it has already been ordered to. If the task has not terminated
-   * yet, {@code cause} is recorded as its reason.
+   * Sets a task's desired state to SHUTDOWN, unless the task has already been ordered to stop. If
+   * the task has not terminated yet, its status records {@code cause} as the reason for stopping.
    */
   static Task shutDown(Transaction tx, Task task, Reason cause, String err) {
     return end(tx, task, TaskState.SHUTDOWN, cause, err);

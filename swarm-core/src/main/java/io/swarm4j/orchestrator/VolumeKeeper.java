@@ -183,8 +183,9 @@ final class VolumeKeeper implements Reconciler {
   }
 
   /**
-   * Checks whether a task is bound to a node that cannot take it. Returns false if the binding is
-   * due to an in-place update or a rebalancing.
+   * Checks whether a task is stuck because it is pinned to a node that the scheduler has found
+   * unsuitable. Returns false if the task was pinned in order to replace a still running task,
+   * during an update or a rebalancing.
    */
   private static boolean waitsInVain(State state, Task task) {
     Takeover takeover = task.takeover();

@@ -58,8 +58,9 @@ final class FencingInvariants {
   }
 
   /**
-   * Forgets the tasks of a machine that an operator has removed by force, because a forced removal
-   * waives the guarantee that two tasks of a slot never overlap.
+   * Stops tracking the tasks of a machine that an operator has removed by force. Two tasks of the
+   * same replica must normally never run at the same time, but a forced removal waives that
+   * guarantee.
    */
   void forced(String machine) {
     holders.values().forEach(all -> all.removeIf(holder -> holder.machine().equals(machine)));

@@ -55,8 +55,9 @@ public final class RandomFaults {
   }
 
   /**
-   * Returns a slow disk if {@code perWrite} is under four seconds, and otherwise a hanging disk.
-   * The slowest disks are too slow for a leader to keep its leadership.
+   * Returns a fault that delays each disk write by {@code perWrite}. If the delay is four seconds
+   * or more, returns a fault that makes the disk hang instead. A leader could not keep its
+   * leadership with such a slow disk.
    */
   private static InjectedFault sluggishDisk(String machine, Duration perWrite) {
     return perWrite.toSeconds() < 4

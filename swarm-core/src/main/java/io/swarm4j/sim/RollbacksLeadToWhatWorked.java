@@ -56,8 +56,8 @@ final class RollbacksLeadToWhatWorked implements Invariant {
     }
     if (before.specVersion() != after.specVersion()
         && after.previousVersion() == 0
-        // Exempts a new service whose first spec is still waiting for jobs, because no spec of that
-        // service has worked yet.
+        // Skip the check if the service was still waiting for jobs before running its first spec.
+        // Such a service has no working spec to roll back to.
         && !(before.hold() != null && before.hold().stableVersion() == 0)
         && !good.contains(release(after.spec()))) {
       breach.accept(

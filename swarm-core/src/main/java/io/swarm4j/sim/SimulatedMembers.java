@@ -290,8 +290,10 @@ final class SimulatedMembers {
 
   /**
    * Handles a cluster member's report that its swarm has formed and is ready for the application.
-   * For the first such swarm, this method starts the real manager code in place of the simplified
-   * model of cluster formation. A report for any other swarm is an invariant violation.
+   *
+   * <p>Until the first report, the simulation runs only a simplified model of cluster formation.
+   * The first report starts the real manager code. A later report for a different swarm is an
+   * invariant violation, because the members must never form two swarms.
    */
   void formed(SimulatedMember member) {
     FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());

@@ -203,8 +203,8 @@ final class Supervision {
   }
 
   /**
-   * Checks the convergence invariants of all services. Called when a node's agent has opened its
-   * first session with the leader after a start.
+   * Checks the convergence invariants of all services. The simulation calls this method the first
+   * time that a node registers with the leader after the node has started.
    */
   void registered() {
     if (enabled && cluster.leader() != null) {

@@ -225,8 +225,9 @@ public final class ChangeFeed implements AutoCloseable {
   private static long weight(Commit commit) {
     long bytes = BYTES_OF_COMMIT;
     for (Change change : commit.changes()) {
-      // For an update, only the replaced object counts. The new object is part of the current
-      // state, and is counted when a later change replaces it.
+      // For an update, add only the memory of the old object that the new object does not share.
+      // The current state retains the new object anyway, so it is added only when a later change
+      // replaces it.
       long own =
           change.before() == null
               ? Footprint.of(change.after())

@@ -223,8 +223,9 @@ public interface State {
   }
 
   /**
-   * Returns the volumes in which a slot keeps its data under the given volume name. The result
-   * covers the slots with this key in all services.
+   * Returns the volumes in which a replica slot keeps its data under the given volume name. The
+   * result is not limited to one service. For example, slot 2 matches the second replica of every
+   * service.
    *
    * @param source the volume name that the slot's tasks request; see {@link Volume.Claim#source}
    */

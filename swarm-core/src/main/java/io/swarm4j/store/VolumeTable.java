@@ -11,10 +11,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable table of the volumes of one state, with an index of the slots that claim them.
+ * An immutable table of the volumes in one version of the swarm's state. It also indexes the
+ * volumes by the replica slots that keep their data in them.
  *
- * @param byClaim maps a scope, source name and slot to the ids of the volumes that have such a
- *     claim, in ascending order
+ * @param byClaim the ids of the volumes that a slot uses, in ascending order. The key consists of
+ *     the scope, the volume name that the slot's tasks request, and the slot
  */
 record VolumeTable(
     PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List<VolumeId>> byClaim) {

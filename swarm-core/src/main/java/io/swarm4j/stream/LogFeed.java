@@ -52,11 +52,11 @@ final class LogFeed {
   private int skip;
 
   /**
-   * Of a log that was not opened yet.
+   * Creates a feed for the log of one task, and registers it as an input of {@code merge}. The feed
+   * is not open yet.
    *
-   * @param old whether there may be lines from before the reading; of others all are wanted
-   * @param credit how much of the log the node may send ahead of the reader
-   * @param heapBytes the total of the reading, to which this log adds the heap that it occupies
+   * @param old whether the task may have written lines before the log subscription began. The
+   *     query's {@code tail} limit applies only to such tasks
    */
   LogFeed(
       LogEntry.Origin origin,

@@ -154,9 +154,11 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /**
-   * Syncs a snapshot that was received from the leader to disk. Ratis does not sync it, although it
-   * deletes the previous snapshot and the log right after it has paused the state machine and
-   * renamed the new snapshot's directory.
+   * Syncs a snapshot that was received from the leader to disk, because Ratis does not.
+   *
+   * <p>To install the snapshot, Ratis pauses the state machine and renames the snapshot's
+   * directory. It then immediately deletes the previous snapshot and the log, so the new snapshot
+   * must be durable by then.
    */
   void syncReceived() {
     try {

@@ -353,8 +353,8 @@ final class ClusterModel {
   }
 
   /**
-   * Reserves room on a node for one more task of the group. Call {@link #settle} or {@link #giveUp}
-   * next.
+   * Reserves capacity on a node for one more task of the group. The caller must then either give
+   * the reservation to a task with {@link #settle}, or cancel it with {@link #giveUp}.
    */
   void take(TaskGroup group, int slot) {
     chosen = nodes.chooseGeneric(slot, group.generic);

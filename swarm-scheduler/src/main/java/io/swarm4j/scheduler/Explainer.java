@@ -42,8 +42,8 @@ final class Explainer {
     }
     Explanation explanation = explainer.explanation(task, bound == null);
     if (SchedulingState.of(task) == SchedulingState.NONE) {
-      // Drops the task group again if it exists only for this explanation, so that the rules of a
-      // terminated task do not affect other tasks.
+      // The task has terminated, so remove its group from the scheduler's model unless other tasks
+      // use the group. Otherwise the group's placement rules would affect other tasks.
       model.dropIfUnused(group);
     }
     return explanation;

@@ -22,10 +22,10 @@ final class ImageCensus {
   private final Map<Needs, ImageSupport> best = new HashMap<>();
 
   /**
-   * Updates which images the nodes support, after a node has changed.
+   * Records which images a node supports, after the node has changed.
    *
    * @param now the node, or null if it was removed
-   * @return whether the change may affect which other nodes are accepted for an image
+   * @return whether the change may also alter the result of {@link #accepts} for other nodes
    */
   boolean update(NodeId id, @Nullable Node now) {
     Node before = now == null ? nodes.remove(id) : nodes.put(id, now);
@@ -51,8 +51,8 @@ final class ImageCensus {
   }
 
   /**
-   * Discards the cached result of the search for the nodes that best support an image. Called when
-   * no task has these placement requirements any more.
+   * Removes the cache entry that records how well the best eligible nodes support the image in
+   * {@code needs}. Called when no task has these placement requirements any more.
    */
   void forget(Needs needs) {
     best.remove(needs);

@@ -79,8 +79,8 @@ final class Presence {
   }
 
   /**
-   * Returns the number that identifies a node's value of the attribute, such as its zone. The node
-   * is given by its {@link NodeTable} slot.
+   * Returns the numeric id of a node's value for the attribute that this object tracks, such as the
+   * id of the node's zone. {@code slot} is the node's index in the {@link NodeTable}.
    */
   int valueOf(int slot) {
     return values[slot];

@@ -136,8 +136,8 @@ public final class Rebalancer implements Reconciler {
   }
 
   /**
-   * Checks whether the move of a task has been cancelled, and if so, excludes the task from further
-   * moves.
+   * Checks whether a task that was chosen for moving to another node is no longer being moved. If
+   * so, the current rebalancing will not choose that task again.
    */
   private boolean cameToNothing(Transaction tx, TaskId id) {
     Task task = tx.task(id);

@@ -176,8 +176,8 @@ final class SchedulingTurns {
       }
       int slot = group.keepsData ? takeHome(group, task, tx) : -1;
       if (slot >= 0) {
-        // Discards the selector, because its ranking of the nodes does not include the task that
-        // was just placed without it.
+        // The task was placed on the node that has its data, without the selector. The selector's
+        // ranking of the nodes is now stale, so discard the selector.
         selector = null;
       } else {
         selector = selector == null ? fill(waiting, tx.now()) : selector;

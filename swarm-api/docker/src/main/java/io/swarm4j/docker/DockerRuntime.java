@@ -140,8 +140,9 @@ public final class DockerRuntime implements Runtime {
     this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
-    // With the kernel data plane, all containers are watched. A standalone container that was
-    // connected to a swarm network after its creation does not have this runtime's labels.
+    // With kernel networking, watch all containers instead of only those with this runtime's
+    // labels. A standalone container can be connected to a swarm network after its creation, and
+    // then lacks these labels.
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
     this.retrying = new RetryingCalls(watch, builder.time.newChance());

@@ -83,7 +83,7 @@ final class KernelNameSockets implements AutoCloseable {
     listen();
   }
 
-  /** Returns a finding for each address on which the DNS server could not listen. */
+  /** Returns one problem report for each address on which the DNS server could not listen. */
   List<Difference> differences() {
     List<Difference> found = new ArrayList<>();
     closed.forEach(

@@ -22,14 +22,16 @@ final class ResolverFile {
   private ResolverFile() {}
 
   /**
-   * Returns the content of the file, or an empty result if the engine should generate the file.
+   * Returns the content of a container's {@code resolv.conf}, or an empty optional if the container
+   * engine should generate that file.
    *
-   * <p>The engine generates the file on its default bridge, which has no embedded DNS server. It
-   * also does so for tasks that specify their own DNS servers, because its embedded server tries
-   * each server in turn, which not every program's resolver does.
+   * <p>The engine generates the file for a container on its default bridge network, which has no
+   * embedded DNS server. It also generates the file for a task that specifies its own DNS servers.
+   * The engine's embedded DNS server then tries each of those servers in turn, which not every
+   * program's resolver would do.
    *
-   * @param host the host's search domain and option lines, which apply unless the task's spec
-   *     overrides them
+   * @param host the search domain and option lines of the host's {@code resolv.conf}, which apply
+   *     unless the task's spec overrides them
    */
   static Optional<String> of(Attachments networks, @Nullable DnsConfig dns, List<String> host) {
     if (networks.endpoints().isEmpty()

@@ -23,11 +23,12 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
   record Naming(String name, boolean external) {}
 
   /**
-   * Determines an object's name in the swarm from its {@code name} and {@code external} keys.
+   * Determines the name that a top-level object of a compose file has in the swarm, from its {@code
+   * name} and {@code external} keys.
    *
    * <p>An explicit {@code name} is used as it is. Otherwise an external object is named by its key,
-   * and any other object by its key with the stack's prefix. Any further setting of an external
-   * object is reported.
+   * and any other object by its key with the stack's prefix. An external object takes no other
+   * settings, so each further key causes a warning or an error.
    */
   static Naming naming(ComposeFields fields, String key, String kind) {
     String name = fields.text("name");

@@ -104,8 +104,9 @@ final class Reading {
   }
 
   /**
-   * Sets the interpolation variables of an included file. They apply to all positions whose file
-   * name is this same {@code String} instance.
+   * Sets the variables that are interpolated in an included compose file. The file is identified by
+   * the identity of the string {@code file}. The variables therefore apply to a {@link Mark} only
+   * if its file name is the same {@code String} instance.
    */
   void setVariables(String file, Map<String, String> ofFile) {
     included.put(file, ofFile);

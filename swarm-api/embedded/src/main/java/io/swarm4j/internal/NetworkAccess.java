@@ -26,7 +26,8 @@ public interface NetworkAccess extends EndpointGate {
   NetworkAccess NONE = new NetworkAccess() {};
 
   /**
-   * Returns a stage that completes once the data plane has applied the state at {@code revision}.
+   * Returns a stage that completes once the networking of tasks has been configured according to
+   * the swarm's state at {@code revision}.
    */
   default CompletionStage<@Nullable Void> inForce(long revision) {
     return CompletableFuture.completedFuture(null);

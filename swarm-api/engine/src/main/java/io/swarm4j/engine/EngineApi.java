@@ -438,9 +438,10 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Sets whether a worker rejects the requests that Docker allows only on managers. The default
-     * is false, so a worker of an embedded swarm has a manager carry them out. A worker that runs
-     * as its own process always rejects them, because it has no access to the swarm's state.
+     * Sets whether a worker node rejects the requests that Docker allows only on managers. The
+     * default is false, in which case a worker of an embedded swarm passes such requests to a
+     * manager. A worker that runs as its own process always rejects them, because it has no access
+     * to the swarm's state.
      *
      * @param enabled true to reject these requests, as Docker does
      * @return this builder

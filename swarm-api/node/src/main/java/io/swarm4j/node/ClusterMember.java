@@ -111,8 +111,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private volatile boolean closing;
 
   /**
-   * A temporary server that answers the other members on the node's port while no manager is
-   * running, or null otherwise.
+   * A temporary server that answers the other cluster members on this node's port until this node's
+   * manager starts. The field is null while the temporary server is not running.
    */
   private @Nullable NodeServer standIn;
 

@@ -223,9 +223,11 @@ final class KnownPorts {
   }
 
   /**
-   * Resolves a host name on the task's networks. With Docker Compose semantics, the service's own
-   * aliases resolve to this task, because the service's address would not lead to the task until it
-   * is healthy.
+   * Resolves a host name on the task's networks.
+   *
+   * <p>With Docker Compose semantics, an alias of the task's own service resolves to the task's own
+   * address. The service's address cannot be used for that, because it forwards no connections to
+   * the task until the task is healthy.
    */
   private List<Ip> addresses(String origin, String host) {
     if (project

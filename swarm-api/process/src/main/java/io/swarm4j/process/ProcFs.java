@@ -240,8 +240,9 @@ final class ProcFs {
     static final String VARIABLE = "SWARM_TASK_MARK";
 
     /**
-     * Returns a predicate that matches the processes that carry the given task marker, either in
-     * their environment or as a {@link LimitMark}.
+     * Returns a predicate that matches the processes of the task that {@code mark} identifies. A
+     * process matches if it has the marker in its environment, or in a resource limit as described
+     * in {@link LimitMark}.
      */
     static Predicate<MarkedProcess> carrying(String mark) {
       String limit = LimitMark.of(mark);

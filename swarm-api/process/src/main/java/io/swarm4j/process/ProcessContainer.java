@@ -363,8 +363,8 @@ final class ProcessContainer extends SteppedContainer {
   }
 
   /**
-   * Polls at growing intervals until the task listens on at least one port, and then passes the
-   * ports to {@code opened}. Runs on the event loop.
+   * Polls the task's listening ports at growing intervals until there is at least one. Then calls
+   * {@code opened} once for each port number. Runs on the event loop.
    */
   private void findPorts(Consumer<Integer> opened, Duration pause) {
     if (!isRunning()) {

@@ -68,7 +68,8 @@ final class ProcessMeter {
     private final Map<Long, Accounted> byPid = new HashMap<>();
 
     /**
-     * Maps each pid to the pids of its children and of the members of the session that it leads.
+     * Maps the pid of each process to the pids of its children. For a session leader, the list also
+     * contains all processes of its session.
      */
     private final Map<Long, List<Long>> below = new HashMap<>();
 

@@ -40,9 +40,10 @@ final class ProcessTree {
   private static final int MAX_FREEZE_ROUNDS = 200;
 
   /**
-   * The number of initial rounds in which {@link #killAll} rescans without waiting, because most
-   * killed processes are gone by the next scan. During these rounds, {@link #freeze} also insists
-   * that every thread has actually stopped.
+   * The number of initial scans of the process table for which special rules apply. {@link
+   * #killAll} does not wait after these scans, because most killed processes are gone by the next
+   * scan. {@link #freeze} requires in these scans that every thread has stopped, whereas later
+   * scans also accept threads in uninterruptible sleep.
    */
   private static final int QUICK_ROUNDS = 4;
 

@@ -138,8 +138,9 @@ final class PropertyCheck {
   }
 
   /**
-   * Checks whether an unread property names other cluster members, either as a DNS name or as a
-   * list of at least two addresses. Ignoring a list with only one member does no harm.
+   * Checks whether a misspelled property was meant to identify the other members of the cluster.
+   * This is the case if its value is a DNS name, or a list of at least two addresses. A list with
+   * only one member does not count, because ignoring that list does no harm.
    */
   private static boolean namesOtherMembers(
       Unread found,

@@ -70,8 +70,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   private static final Duration LISTEN_LIMIT = Duration.ofSeconds(1);
 
   /**
-   * The interval at which a task that must not overlap with its predecessor checks whether the
-   * predecessor's threads have ended.
+   * How often a new task checks whether the threads of the task that it replaces have ended. This
+   * applies only to services that forbid the two tasks from running at the same time.
    */
   private static final Duration FENCE_POLL = Duration.ofMillis(100);
 

@@ -57,8 +57,8 @@ final class Peers {
   }
 
   /**
-   * Returns the socket address for a single connection that the caller opens immediately, unlike
-   * {@link #reach}, whose result can be reused.
+   * Returns the socket address at which this task can connect to a port of {@code host}. The caller
+   * must connect immediately, and only once. {@link #reach} returns an address that can be reused.
    */
   InetSocketAddress forOneConnection(String host, int port) throws IOException {
     List<InetAddress> found = lookUp(host);

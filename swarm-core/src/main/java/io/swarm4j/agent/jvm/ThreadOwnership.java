@@ -66,8 +66,9 @@ final class ThreadOwnership {
   }
 
   /**
-   * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. Always
-   * returns false unless the task is fenced, that is, must never overlap with its replacement.
+   * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. This
+   * matters only for a task that must never run at the same time as its replacement. For any other
+   * task, this method always returns false.
    */
   boolean worksForTheTask(Thread thread) {
     if (!fenced) {

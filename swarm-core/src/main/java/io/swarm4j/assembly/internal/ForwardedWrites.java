@@ -251,9 +251,9 @@ final class ForwardedWrites implements Reconciler {
     }
     StoreObject made = puts.get(0);
     boolean known = tx.object(made.id()) != null;
-    // If the object does not exist, requires that nothing has been deleted since the request ran.
-    // An earlier copy of this request may have created the object, and a user may have deleted it
-    // since. It must not be created again.
+    // If the object does not exist, accept the request only if nothing has been deleted since the
+    // follower ran it. The request may be a retry whose first attempt already created the object.
+    // If a user has deleted the object since, the retry must not create it again.
     return (known || deleted.noneSince(request, tx))
         && specified.noneInGroupSince(made, request, tx)
         && readmission.test(tx, made);

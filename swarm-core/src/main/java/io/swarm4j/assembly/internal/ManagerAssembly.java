@@ -59,9 +59,10 @@ public final class ManagerAssembly implements AutoCloseable {
   /**
    * Creates a manager, which starts when {@link Manager#open} is called.
    *
-   * @param loop the manager's loop; a {@link SwarmClock} if the managers have separate clocks
-   * @param readmission checks whether an object that a follower wrote on an older state is still
-   *     valid on the current state
+   * @param loop the manager's event loop. It is a {@link SwarmClock} if the managers have separate
+   *     clocks
+   * @param readmission checks whether an object is still valid in the current state. The leader
+   *     uses it for a write that a follower has computed from an older state
    * @param components the reconcilers, which run after the dispatcher in the given order
    */
   public ManagerAssembly(

@@ -78,8 +78,9 @@ public record Premise(Key key, long version) {
     }
 
     /**
-     * Returns the current version in {@code state} of the object or list that this key identifies,
-     * as a {@link Premise} that can be checked again at commit time.
+     * Returns a {@link Premise} that pairs this key with the version that its object or list has in
+     * {@code state}. Comparing that version at commit time shows whether the object or list has
+     * changed since it was read.
      */
     public Premise asIn(State state) {
       if (type != Type.LIST) {

@@ -140,8 +140,8 @@ public final class MemberReplacement {
   }
 
   /**
-   * Demotes a manager that is down while the cluster has one manager more than configured, and
-   * returns whether there was such a manager. See {@link #surplus}.
+   * Demotes a manager that is down, if the cluster has one manager more than configured. Returns
+   * whether a manager was demoted. {@link #surplus} selects the manager.
    */
   public static boolean releaseSurplus(Transaction tx, MemberList members) {
     Node gone = surplus(tx, members, tx.now());
@@ -199,8 +199,8 @@ public final class MemberReplacement {
   }
 
   /**
-   * Checks whether another node has taken over a node's manager position, so that the old node only
-   * remains to be deleted.
+   * Checks whether a former manager has been demoted and replaced by another node. Such a node has
+   * no function any more, and can be deleted.
    */
   public static boolean hasSuccessor(Node node) {
     String label = label(node);

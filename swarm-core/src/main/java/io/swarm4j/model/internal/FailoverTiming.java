@@ -111,9 +111,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * Returns how long a node may keep running fenced tasks, which must stop before they are
-   * replaced. The time is measured from the moment when the node sent its last acknowledged
-   * heartbeat.
+   * Returns how long a node may keep running fenced tasks without contact with the leader. A fenced
+   * task must have stopped before its replacement starts. The time is measured from the moment when
+   * the node sent its last acknowledged heartbeat.
    */
   public Duration lease() {
     return failover.multipliedBy(9).dividedBy(20);

@@ -24,8 +24,9 @@ public final class JobVariables {
   public static final String DUE = "SWARM_JOB_DUE";
 
   /**
-   * The run parameter that identifies a call to a job. The caller uses it to find its run again
-   * after a retry, so that the run is never started twice.
+   * The name of the job run parameter that holds a unique id of the request that started the run. A
+   * caller that retries its request finds the existing run by this id, so that the run is never
+   * started twice.
    */
   public static final String CALL = "SWARM_JOB_CALL";
 

@@ -203,9 +203,9 @@ public final class Redactor {
   }
 
   /**
-   * Hides a credential. For a service in a test, only its random-looking parts are hidden, because
-   * a password such as {@code postgres} is no secret there and is needed to understand error
-   * messages.
+   * Adds a credential to the values that are redacted. If the service is labelled as part of a
+   * test, only the random-looking parts of the credential are redacted. A test password such as
+   * {@code postgres} is no secret, and redacting it would make error messages hard to understand.
    */
   private void hideCredential(String name, String value) {
     (onlySecrets ? LikelySecrets.randomParts(value) : List.of(value))

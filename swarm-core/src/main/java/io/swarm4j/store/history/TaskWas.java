@@ -43,8 +43,8 @@ record TaskWas(
     return was.state() != is.state()
         || before.desiredState() != after.desiredState()
         || !Objects.equals(before.nodeId(), after.nodeId())
-        // Ignores a change of the error text while the task waits to become healthy, because that
-        // text then changes with the task's output.
+        // A new error text is not recorded in the history while the task waits to become healthy,
+        // because the text then changes with the task's output.
         || (!was.err().equals(is.err()) && !(is.reason() instanceof Reason.AwaitingHealth))
         || !Objects.equals(was.reason(), is.reason());
   }
@@ -66,8 +66,8 @@ record TaskWas(
   }
 
   /**
-   * Returns whether this value equals {@link #of} for the given change, without allocating a new
-   * instance.
+   * Returns whether this object equals the result of {@code of(before, after)}, without allocating
+   * that result.
    */
   @SuppressWarnings("ReferenceEquality") // Unchanged objects are shared, so identity is enough.
   boolean isLike(Task before, Task after) {

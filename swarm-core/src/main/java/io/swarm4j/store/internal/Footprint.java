@@ -26,8 +26,9 @@ public final class Footprint {
   private static final int MAP_ENTRY = 48;
 
   /**
-   * The maximum number of list elements that are searched for instances that two versions of an
-   * object share, when estimating the heap size of a change.
+   * Limits the cost of estimating the heap size of a change. The estimate skips list elements that
+   * the old and the new version of an object share, and searches at most this many elements of a
+   * list to find a shared element.
    */
   private static final int MAX_COMPARED = 128;
 

@@ -143,9 +143,11 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * The range in which the true time lies, provided that only a minority of the managers' clocks is
-   * wrong. This holds because every majority then contains a correct clock. Both ends are the same
-   * when all managers have reported their clocks.
+   * A lower and an upper bound for the true time, derived from the managers' clocks.
+   *
+   * <p>The bounds assume that only a minority of the clocks is wrong, so that every majority
+   * contains a correct clock. With an odd number of managers, both bounds are the median of the
+   * clocks once all managers have reported their time.
    *
    * @param earliest the lower bound, which is the latest time that a majority of the clocks has
    *     reached

@@ -241,8 +241,8 @@ public final class VolumeClaims {
      */
     STARTED,
     /**
-     * The task is still running after a newer task of its slot has finished. The slot's volumes are
-     * recorded on this task's node again.
+     * The task is still running, but a newer task of the same replica has finished. The replica's
+     * volumes are recorded as being on the running task's node again.
      */
     RESUMED,
     /**

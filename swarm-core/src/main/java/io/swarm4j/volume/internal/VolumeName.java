@@ -32,8 +32,9 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
   }
 
   /**
-   * Returns the volume name that all tasks of the slot have in common. Placeholders for the task
-   * and the node are left unexpanded.
+   * Returns the volume name with only the template placeholders for the service and the slot
+   * expanded. Placeholders for the task and the node are left as they are, so the result is the
+   * same for all tasks of the slot.
    */
   String source() {
     return new Values(null, null).expand(written);

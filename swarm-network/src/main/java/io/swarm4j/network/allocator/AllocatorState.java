@@ -186,8 +186,9 @@ final class AllocatorState {
   }
 
   /**
-   * Returns the properties of a node that new subnets must not overlap: its host's subnets and its
-   * address. The result is only used to detect changes.
+   * Returns the subnets of a node's host and the node's address, which new subnets must not
+   * overlap. The caller only compares the results for two versions of a node, to detect whether
+   * these values have changed.
    */
   private static List<?> hostOf(@Nullable Node node) {
     return node == null || node.description().hostSubnets().isEmpty()

@@ -16,7 +16,10 @@ import io.swarm4j.model.ServiceId;
  */
 record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
 
-  /** The resource name in the reason of a task that waits for an address. */
+  /**
+   * The resource name that a task's status reports in {@link Reason.Allocation} while the task is
+   * waiting for an IP address.
+   */
   static final String ADDRESS = "address";
 
   /**

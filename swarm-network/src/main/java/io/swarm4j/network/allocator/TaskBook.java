@@ -161,8 +161,9 @@ final class TaskBook {
   }
 
   /**
-   * Returns the PENDING status for a task whose addresses have been allocated. If the task waits
-   * for another reason, such as an earlier task in the same slot, the new status keeps that reason.
+   * Returns the PENDING status for a task whose addresses have been allocated. The task's current
+   * status may say that it is waiting for something other than addresses, such as the task that it
+   * replaces. The new status keeps that explanation.
    */
   private TaskStatus pending(Task task) {
     Reason reason = task.status().reason();

@@ -43,8 +43,9 @@ public interface Askers {
   @Nullable Outlook outlook(Holder asker);
 
   /**
-   * Returns a stage that completes once a client can connect to the addresses in an answer. The
-   * server delays its answers until then, so the stage must complete within a few seconds.
+   * Returns a stage that completes once the client {@code asker} can connect to the addresses that
+   * the DNS server returns. The server delays its DNS responses to that client until then, so the
+   * stage must complete within a few seconds.
    */
   CompletionStage<?> ready(Holder asker);
 }

@@ -97,9 +97,11 @@ public final class Discovery implements NameResolver {
   }
 
   /**
-   * Returns a name lookup for routers, which are services such as reverse proxies that may reach
-   * the tasks of all tenants. It resolves only the services of named scopes (tenants), as {@code
-   * <service>.<scope>}, to their IPv4 addresses on the ingress network.
+   * Returns the resolver for queries from routers. A router is a service, such as a reverse proxy,
+   * that may reach the tasks of all tenants.
+   *
+   * <p>The resolver knows only the services of tenants. Their names have the form {@code
+   * <service>.<scope>}, and resolve to IPv4 addresses on the ingress network.
    */
   Discovery forRouters() {
     return new Discovery(states, held.and(Ip::isV4), true);
@@ -449,8 +451,9 @@ public final class Discovery implements NameResolver {
     for (Task task : tasks) {
       for (Attachment attachment : task.attachments()) {
         Ip address = task.reachedAt(attachment);
-        // Applies the filter only to addresses that the swarm allocated. A different address is the
-        // real address that the task's node has reported, and is always returned.
+        // An address that the swarm allocated is returned only if the data plane serves it. If the
+        // task's node has reported a different, real address for the task, that address is always
+        // returned.
         boolean own = address.equals(attachment.address());
         if (attachment.network().equals(network) && (!own || held.test(address))) {
           found.add(address);

@@ -24,8 +24,8 @@ final class Zone {
   static final String NODES = ".nodes";
 
   /**
-   * The suffix of the DNS names under which routers, such as reverse proxies, find the services of
-   * tenants (named scopes).
+   * The DNS suffix for the services of tenants. Only routers can resolve names with this suffix. A
+   * router is a service, such as a reverse proxy, that may reach the tasks of all tenants.
    */
   static final String SCOPES = ".scopes";
 

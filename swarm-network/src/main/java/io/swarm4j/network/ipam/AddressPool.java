@@ -50,8 +50,9 @@ public final class AddressPool {
   private final Set<Ip> never = new HashSet<>();
 
   /**
-   * The owners of the addresses that the array {@code holders} does not cover, such as reserved
-   * addresses in the never-used range that starts at {@link #fresh}.
+   * The holders of the addresses that the array {@code holders} does not cover. That array covers
+   * only the offsets below {@link #fresh}, but an address at a higher offset can be in use too, for
+   * example because it was reserved.
    */
   private final Map<Ip, Id> apart = new HashMap<>();
 
@@ -161,9 +162,10 @@ public final class AddressPool {
   }
 
   /**
-   * Returns the time until the next released address finishes its cool-down. The result is zero or
-   * negative if the address can be reused now, and null if no address has been released. It matters
-   * only when no unused address is left.
+   * Returns how long it takes until the next released address may be reused. A released address
+   * must first wait for a cool-down period. The result is zero or negative if the address can be
+   * reused now, and null if no address has been released. The result matters only when the pool has
+   * no never-used address left.
    */
   public @Nullable Duration untilNext() {
     if (head == NONE) {
@@ -230,10 +232,12 @@ public final class AddressPool {
   }
 
   /**
-   * Reserves {@code ip} for the tasks of a service, which {@link #take} the address one after
-   * another. The service itself holds the address whenever none of its tasks does.
+   * Reserves {@code ip} so that only the tasks of one service can use it. Each task obtains the
+   * address with {@link #take}, one task at a time. While no task has the address, the service
+   * itself is recorded as its holder.
    *
-   * @param own tests whether an id is a task of the service, which may already hold the address
+   * @param own tests whether an id belongs to a task of the service. The reservation succeeds even
+   *     if such a task already holds the address
    * @return false if another holder owns or has reserved the address, or the address is not usable
    */
   public boolean reserve(Ip ip, ServiceId service, Predicate<Id> own) {

@@ -140,7 +140,10 @@ public final class SubnetAllocator {
     taken.put(subnet.first(), new Taken(Ranges.aligned(subnet), network));
   }
 
-  /** Releases the given subnets, as far as they belong to the network. */
+  /**
+   * Releases each of the given subnets that is allocated to {@code network}, and ignores the
+   * others.
+   */
   public void release(NetworkId network, List<Subnet> subnets) {
     for (Subnet subnet : subnets) {
       Taken present = taken.get(subnet.first());

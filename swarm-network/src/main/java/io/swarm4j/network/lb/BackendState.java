@@ -78,7 +78,10 @@ final class BackendState {
     return idle;
   }
 
-  /** Removes a future that {@link #idle} returned and that its caller no longer waits for. */
+  /**
+   * Unregisters a future that {@link #idle} returned. Call this method when you stop waiting for
+   * the future.
+   */
   @SuppressWarnings("CollectionUndefinedEquality") // Waiters are compared by identity.
   void forget(CompletableFuture<Boolean> waiter) {
     waiters.remove(waiter);

@@ -112,12 +112,12 @@ final class BalancerReconciler {
   }
 
   /**
-   * Applies a configuration in three steps.
+   * Applies a configuration to the load balancer in three steps.
    *
-   * <p>First the routes are replaced, so that no loop chooses a removed backend again. Then old
-   * sockets are closed before new sockets are opened, because the old and new addresses may
-   * overlap. Finally a barrier on all loops ensures that none is still connecting to a removed
-   * backend.
+   * <p>First, the routes are replaced, so that no event loop chooses a removed backend again.
+   * Second, the listening sockets are updated. Old sockets are closed before new sockets are
+   * opened, because their addresses may overlap. Third, a barrier across all event loops ensures
+   * that no loop is still connecting to a removed backend.
    */
   private CompletableFuture<Applied> enforce(BalancerConfig config) {
     List<BindFailure> failures = new ArrayList<>();

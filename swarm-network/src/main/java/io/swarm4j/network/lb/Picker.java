@@ -117,8 +117,8 @@ interface Picker {
    */
   final class Maglev implements Picker {
     /**
-     * The possible table sizes, which are primes. The smallest size with at least 100 entries per
-     * backend is used.
+     * The possible sizes of the Maglev lookup table, which are primes. The smallest size with at
+     * least 100 entries per backend is used.
      */
     private static final int[] SIZES = {251, 1_021, 4_093, 16_381, 65_537, 655_373};
 

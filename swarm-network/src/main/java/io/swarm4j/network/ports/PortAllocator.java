@@ -232,9 +232,9 @@ public final class PortAllocator {
   }
 
   /**
-   * Returns the published number that the service previously had for this port, so that the port
-   * can keep it, and removes the matching entry from {@code former}. Returns 0 if there was no such
-   * number, or if the service now requests that number explicitly.
+   * Finds the published port number that {@code port} had before a service update, so that the port
+   * can keep its number. The matching entry is removed from {@code former}. Returns 0 if no entry
+   * matches, or if a port in {@code wanted} now requests that number explicitly.
    */
   private static int keep(List<PortSpec> former, PortSpec port, List<PortSpec> wanted) {
     for (PortSpec old : former) {

@@ -165,10 +165,12 @@ final class LossBench {
   }
 
   /**
-   * Applies {@code change} and then {@code back} a total of {@code samples} times, and returns the
-   * number of failed requests for each kind of connection.
+   * Measures how many requests fail while the swarm is being changed. Each of the {@code samples}
+   * iterations applies {@code change} and then reverts it with {@code back}. Returns the number of
+   * failed requests for each kind of connection.
    *
-   * @param runs the number of runs that each sample counts as
+   * @param runs the number of runs that one iteration represents in the report, such as one run for
+   *     each changed service
    */
   private List<Measurement> measure(
       String what, int samples, int runs, Change change, Change back) {

@@ -27,7 +27,8 @@ final class SessionsBench implements AutoCloseable {
   private static final int UPDATED_TASKS = 10;
   private static final int PUBLISHED_EVERY = 10;
   private static final int FIRST_PORT = 8000;
-  // The waiting time per worker node, which lets the leader's JIT compiler finish.
+  // The benchmark pauses this long per worker node before it measures the idle leader, so that the
+  // leader's JIT compiler can finish.
   private static final int SETTLE_MILLIS_PER_WORKER = 6;
   // The length of one sample, which equals one heartbeat period.
   private static final int SAMPLE_MILLIS = 5_000;

@@ -40,7 +40,10 @@ final class Clients {
     this.ledger = ledger;
   }
 
-  /** Starts the four clients of a manager. */
+  /**
+   * Starts four clients that send requests to the manager in a loop. One client writes, one checks
+   * that earlier writes can be read, and two run operations on shared registers.
+   */
   void start(String name, ManagerProcess manager) {
     repeat(name + "-writer", WRITE_PAUSE_MILLIS, () -> write(name, manager));
     repeat(

@@ -128,8 +128,9 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Injects one fault together with an action, and returns a description once the fault has ended.
-   * The fault hits the leader with a probability of one half.
+   * Injects one fault into a cluster member, and performs {@code action} while the fault lasts.
+   * Returns a description of what happened once the fault has ended. The affected member is the
+   * leader with a probability of one half.
    */
   private String strike(Kind kind, Action action) throws IOException, InterruptedException {
     if (action == Action.RESTORE) {

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * {@link FencedResource}. The members are numbered 1 to 3. A "part" of their work is the
  * application's singleton or one of its shards.
  *
- * <p>The object owns the processes and the settings for their next start, and must be controlled
- * from one thread. It determines when another member has taken over a part from the members' actual
- * writes instead of the swarm's state. It therefore relies on all members sharing this machine's
- * clock.
+ * <p>This object owns the processes and the settings for their next start, and must be controlled
+ * from one thread. To detect when a part has moved to another member, it inspects the members'
+ * actual writes rather than the swarm's state. Comparing the times of these writes requires that
+ * all members share this machine's clock.
  */
 public final class MemberCluster implements AutoCloseable {
   public static final int MEMBERS = 3;

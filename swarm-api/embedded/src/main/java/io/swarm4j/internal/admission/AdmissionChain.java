@@ -148,8 +148,9 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /**
-   * Runs the request of a dry run through admission. The {@code planner} must run the request
-   * synchronously.
+   * Applies the admission checks and hooks to a request during a dry run, and returns the result of
+   * {@code planner}. The planner receives the request as a function of a transaction, and must call
+   * that function synchronously.
    */
   public <T, P> CompletionStage<P> plan(
       RequestContext context,

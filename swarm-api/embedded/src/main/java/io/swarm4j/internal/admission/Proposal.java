@@ -73,7 +73,7 @@ record Proposal(
   }
 
   /**
-   * Returns the proposals (the items that admission hooks review) for a change of a stored object.
+   * Returns the proposals that the admission hooks must review for a change of a stored object.
    * There is one proposal if the object's spec changes, and one for each job run that the change
    * starts.
    */

@@ -166,7 +166,8 @@ final class QuotaUsage {
     ServiceSpec good = service.previousSpec();
     boolean open =
         ServiceWrites.wayBack(service) != null
-            // This also covers an update that is stored but has not been started yet.
+            // The update may be stored but not started yet. In that case it has no status, but
+            // tasks of an earlier spec are still running.
             || (service.updateStatus() == null
                 && running.stream().anyMatch(each -> !each.task().equals(now.task())));
     if (good == null

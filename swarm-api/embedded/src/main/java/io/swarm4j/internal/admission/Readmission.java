@@ -27,13 +27,13 @@ public final class Readmission {
   private Readmission() {}
 
   /**
-   * Returns whether a change that was computed from an older state is still valid in the newest
-   * state.
+   * Checks whether an object is still valid in the newest state. A request has computed the object
+   * from an older state.
    *
-   * @param whole the newest state, without the change
-   * @param made the object as the request wrote it
-   * @return false if the change is invalid or cannot be verified here, in which case the request
-   *     must run again and reports its own error if there is one
+   * @param whole the newest state, which does not include the request's change
+   * @param made the object that the request wants to store
+   * @return false if the object is invalid, or if this method cannot validate it. The request must
+   *     then be run again, and that run reports any error
    */
   public static boolean holds(State whole, StoreObject made) {
     if (made instanceof Scope scope) {

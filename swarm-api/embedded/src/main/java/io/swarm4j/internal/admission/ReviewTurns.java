@@ -8,11 +8,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Serializes the requests whose admission reviews invalidate each other, in the order of their
- * arrival.
+ * A FIFO queue that runs conflicting requests through the admission hooks one at a time.
  *
- * <p>Otherwise only one of {@code n} such requests would pass in each round of reviews, and a
- * request could lose every round. This class is thread-safe.
+ * <p>A request must be reviewed again if another request changes the state on which its review was
+ * based. Without this queue, only one of several conflicting requests would succeed in each round
+ * of reviews, and a request could starve. This class is thread-safe.
  */
 final class ReviewTurns {
   private final Executor executor;

@@ -15,11 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the total state of all named scopes to a fraction of the heap. The rest of the heap stays
- * free for the copies made by requests, the log and its caches.
+ * Limits the total size of all tenants' stored objects to a fraction of the heap. The rest of the
+ * heap stays free for the copies that requests make, and for the log and its caches.
  *
- * <p>The limit is based on the estimated size of the state rather than on current heap usage, so
- * removing an object frees capacity immediately. This class is thread-safe.
+ * <p>The limit applies to the estimated size of the objects rather than to the current heap usage,
+ * so removing an object frees capacity immediately. This class is thread-safe.
  */
 final class StateCapacity {
   /** The heap that a manager needs in addition to its state, in bytes. */

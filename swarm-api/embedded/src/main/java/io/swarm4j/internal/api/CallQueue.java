@@ -115,7 +115,7 @@ public final class CallQueue implements Reconciler {
     return state.cluster().featureLevel() >= LEVEL;
   }
 
-  /** Returns the stored records of a job's queued calls, in no particular order. */
+  /** Returns one stored record for each queued request to run the job, in no particular order. */
   public static List<StoredRecord> tickets(State state, Service job) {
     return state.in(job.scope()).records(KIND + job.id());
   }

@@ -65,8 +65,9 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
   }
 
   /**
-   * Releases a volume in the swarm's state after its data has been removed. If a task has started
-   * to use the volume in the meantime, the task keeps the now empty volume.
+   * Makes the swarm forget which node holds a volume, after the volume's data has been removed.
+   * Does nothing if a task has started to use the volume in the meantime, so that task keeps the
+   * now empty volume.
    */
   private CompletionStage<Boolean> release(RequestContext context, VolumeId id) {
     return host.submit(

@@ -38,7 +38,7 @@ final class Lookup {
       meant = state.serviceNamed(key);
     }
     if (meant != null) {
-      return meant; // Returns an exact match at once, to avoid scanning all services.
+      return meant; // The id or name matched, so skip the scan of all services.
     }
     return find(
         "service",

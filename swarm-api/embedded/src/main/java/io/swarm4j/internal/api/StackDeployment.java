@@ -257,8 +257,9 @@ final class StackDeployment {
   }
 
   /**
-   * Adds a warning for each secret or config that has a new version which the service's running
-   * tasks will not receive, because the reference has no change policy.
+   * Warns about each secret or config of the service for which this deployment creates a version
+   * that the running tasks will not receive. Running tasks keep the old version unless the service
+   * sets {@code x-on-change} for that secret or config.
    */
   private void tellOfFormerVersions(ServiceSpec spec) {
     for (PayloadReference reference : spec.task().container().payloads()) {

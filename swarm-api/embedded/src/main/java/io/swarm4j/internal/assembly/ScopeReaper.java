@@ -68,8 +68,8 @@ final class ScopeReaper implements Reconciler {
       }
       tx.delete(object.id());
     }
-    // Ask every node to delete the data, because any node may still hold a volume that was released
-    // earlier.
+    // Ask every node to delete the scope's data, because any node may still have the data of a
+    // volume that the swarm no longer tracks.
     if (scope.deletesData()) {
       tx.nodes().forEach(node -> PendingDeletions.add(tx, node.id(), name, ""));
     }

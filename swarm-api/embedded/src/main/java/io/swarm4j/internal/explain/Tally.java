@@ -117,13 +117,14 @@ public record Tally(
   }
 
   /**
-   * Returns the time at which the newest task of a slot has run long enough to be considered
+   * Returns the time at which the newest task of a slot will have run long enough to be considered
    * stable. Merely running is not enough, because a slot in a crash loop has a running task most of
    * the time.
    *
-   * <p>After one crash, the new task must outlive its predecessor or the update policy's monitor
-   * period, whichever is shorter. After two consecutive crashes, it must outlive its predecessor,
-   * unless the predecessor ran for at least {@link #LONG_LIFE}.
+   * <p>After one crash, the new task must run for as long as the crashed task did, but at most for
+   * the update policy's monitor period. After two consecutive crashes, that cap applies only if the
+   * last crashed task ran for at least {@link #LONG_LIFE}. In both cases, {@code steady} is added
+   * to the required time.
    *
    * @param slot the tasks of the slot, oldest first
    */

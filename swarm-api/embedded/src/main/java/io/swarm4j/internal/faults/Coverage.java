@@ -105,7 +105,11 @@ final class Coverage {
     return Stream.concat(peers(), nodes(view)).anyMatch(other -> apply(rules, task, other));
   }
 
-  /** Returns the tasks that a task can call without passing a relay, each with the reason. */
+  /**
+   * Returns the tasks to which {@code task} could connect while bypassing an injected network
+   * fault. A fault affects only traffic that passes through a fault injection relay. Each task in
+   * the result is mapped to the reason why {@code task} may connect to it.
+   */
   private Map<Peer, String> callable(
       List<Rule> rules, Peer task, Map<InetSocketAddress, String> destinations, View view) {
     Map<Peer, String> callable = new LinkedHashMap<>();

@@ -58,7 +58,8 @@ public final class DrainAuthors {
     }
     for (Change change : changes) {
       if (change.after() instanceof Node node && isBegin(change, node)) {
-        // This must match the cause that the orchestrator stores.
+        // History entries are looked up by this text, so it must equal the cause that the
+        // orchestrator records for a drain.
         String cause = "node " + node.hostname() + " is drained";
         List<Integer> indexes = nameless.remove(cause);
         String actor = step.authorOf(node.id());

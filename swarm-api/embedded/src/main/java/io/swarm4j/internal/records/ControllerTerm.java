@@ -98,9 +98,9 @@ final class ControllerTerm {
   }
 
   /**
-   * Returns whether a request of the controller may commit its writes. This is true only on the
-   * event loop of this term's leader, so a request that is forwarded or run by another leader
-   * writes nothing.
+   * Returns whether a request from the controller may commit its writes. This is true only while
+   * this leadership term lasts, and only on the leader's event loop. A request therefore writes
+   * nothing if it is forwarded to another manager or runs under a later leader.
    */
   private boolean mayWrite() {
     return !ended && leader.loop().isCurrent() && isOf(leader);

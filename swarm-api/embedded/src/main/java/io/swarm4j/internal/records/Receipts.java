@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Receipts implements Reconciler {
   /**
-   * The record kind of the receipts for transactions whose request id was supplied by the user. A
-   * receipt records that a transaction was committed, so that a retry is not applied twice.
+   * The kind of the stored records that mark a transaction as committed, so that a retry is not
+   * applied twice. Such a record is called a receipt. This kind is used for transactions whose
+   * request id was supplied by the user.
    */
   static final String OF_REQUESTS = RequestReceipts.OF_REQUESTS;
 

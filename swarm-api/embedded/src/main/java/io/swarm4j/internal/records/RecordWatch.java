@@ -82,8 +82,8 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   private void resume(View view) {
     if (view.revision() == 0) {
-      // Tries again later instead of reporting removals. An empty state means that this node has
-      // lost its manager, not that the records are gone.
+      // Revision 0 is the empty state, which means that this node has lost its manager. Retry later
+      // instead of reporting all records as removed.
       retryLater();
       return;
     }

@@ -67,8 +67,10 @@ public final class DeclaredServices implements Reconciler {
   private Control control;
 
   /**
-   * Returns whether a missing service may be about to be created by the leader, for a singleton,
-   * shard or job that an application declares.
+   * Returns whether the leader may be about to create a service with the given name. The leader
+   * creates a service for each singleton, set of shards and job that an application declares. The
+   * result is true if a node has declared this name, or if a node has not reported its declarations
+   * yet.
    */
   public static boolean isExpected(State state, String name) {
     return state.nodes().stream().anyMatch(DeclaredServices::isAwaited)

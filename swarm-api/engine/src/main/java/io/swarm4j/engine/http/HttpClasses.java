@@ -13,6 +13,6 @@ import io.swarm4j.model.Internal;
 public final class HttpClasses {
   private HttpClasses() {}
 
-  /** Does nothing. */
+  /** Does nothing. This method used to preload classes, and remains only for compatibility. */
   public static void load() {}
 }

@@ -90,8 +90,8 @@ public record EventJson(
   private static @Nullable EventJson service(
       SwarmEvent event, String action, @Nullable Service before, Service after) {
     if (GuestServices.isGuest(after.spec())) {
-      // Emits no event for the placeholder service of a standalone container, because the
-      // container's events come from the container engine.
+      // This service only represents a standalone container in the swarm's state. Emit no event for
+      // it, because the container engine already reports the container's events.
       return null;
     }
     Map<String, String> attributes = new TreeMap<>();

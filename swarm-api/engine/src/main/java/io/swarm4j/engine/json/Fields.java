@@ -282,9 +282,9 @@ public final class Fields {
   }
 
   /**
-   * Reads a nested object with the given function, and warns about the fields that the function
-   * does not read. Returns null if the object is absent, or is invalid while {@link #whole}
-   * collects faults.
+   * Reads a nested JSON object with the given function, and warns about the fields that the
+   * function does not read. Returns null if the object is absent. Within a call of {@link #whole},
+   * an invalid object also yields null, because its errors are collected instead of thrown.
    */
   <T> @Nullable T object(String name, Function<Fields, T> reader) {
     JsonNode value = take(name);

@@ -48,7 +48,10 @@ final class LeftOut {
 
   private LeftOut() {}
 
-  /** Returns the sorted paths of the tracked fields that the client omitted from a parsed spec. */
+  /**
+   * Returns the sorted paths of the optional fields that the client omitted from a service spec.
+   * Only the fields that this class can remove from a response are included.
+   */
   static List<String> of(Fields spec) {
     return spec.leftOut().stream()
         .filter(path -> KNOWN.containsKey(path) || path.endsWith(TARGET_PORT))

@@ -20,8 +20,9 @@ public final class TaskTexts {
   private static final long MAX_BYTES = HeapShare.of(32, 1 << 20, 16 << 20);
 
   /**
-   * The view for which the cached JSON was written. The reference is soft, because the view retains
-   * secrets and configs that may have been removed since.
+   * The swarm's networks, secrets and configs as they were when the cached JSON was written. The
+   * cache is cleared when they change. The reference is soft, because it retains secrets and
+   * configs that may have been removed since.
    */
   private SoftReference<View> writtenFor = new SoftReference<>(View.EMPTY);
 

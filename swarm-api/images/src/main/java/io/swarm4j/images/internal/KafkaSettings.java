@@ -155,11 +155,12 @@ final class KafkaSettings {
   }
 
   /**
-   * Rewrites the broker's advertised listeners to use the free ports that a test has published in
-   * place of fixed ports.
+   * Replaces fixed port numbers in the broker's {@code advertised.listeners} setting. A test may
+   * publish a service on a free port instead of its fixed port, and the broker must then advertise
+   * the free port.
    *
-   * @param moved the pairs {@code FIXED=FREE}, separated by spaces
-   * @return a map from each newly advertised free port to the port of the listener behind it
+   * @param moved the replacements as pairs of port numbers {@code FIXED=FREE}, separated by spaces
+   * @return a map from each newly advertised port to the port on which the broker actually listens
    */
   static Map<Integer, Integer> advertiseMoved(Properties settings, String moved) {
     Map<Integer, Integer> listenerByFree = new LinkedHashMap<>();

@@ -114,9 +114,11 @@ public record AddressSelection(
   }
 
   /**
-   * Returns a copy that uses {@code host} as the automatically chosen advertise address, unless an
-   * advertise address is already in use. This recovers the address of a manager from an earlier
-   * version, which did not save its choice.
+   * Returns a copy in which {@code host} is the automatically chosen advertise address. Returns
+   * this object if it already has an advertise address.
+   *
+   * <p>Earlier Swarm4J versions did not save the advertise address that they chose. This method
+   * restores that address for a manager that was upgraded from such a version.
    */
   AddressSelection foundAt(String host) {
     return inUse.advertise() != null

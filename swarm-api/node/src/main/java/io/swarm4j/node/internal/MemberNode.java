@@ -282,8 +282,9 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Wraps the agent's transport so that this node's manager also sees the leader's messages, from
-   * which the manager learns the swarm's time.
+   * Wraps the agent's connection to the leader so that this node's manager also receives the
+   * leader's messages. The manager synchronizes its clock with the swarm-wide time in the leader's
+   * heartbeat responses.
    */
   private Managers overheard(Managers way) {
     return (receiver, onClose) ->

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeAddresses(
     @Nullable HostPort listen, @Nullable HostPort advertise, @Nullable String dataAddress) {
-  /** The value in which no address is specified. */
+  /** An instance in which all three addresses are unset, so that their defaults apply. */
   static final NodeAddresses NONE = new NodeAddresses(null, null, null);
 
   private static final HostPort ANYWHERE = new HostPort("0.0.0.0", HostPort.DEFAULT_PORT);

@@ -36,7 +36,8 @@ public final class Relocation {
     AddressSelection now = before.reconfigured(configured).settle(peers);
     int port = before.named().listener().port();
     if (port != 0 && port != now.inUse().listener().port()) {
-      // Discard the saved Raft address, so that the log uses the port after the new listen port.
+      // The listen port has changed, so discard the saved Raft address. Raft then uses its default
+      // port, which is the new listen port plus one.
       directory.update(known -> known.withRaft("", known.peers()));
     }
     String advertised = before.inUse().advertisedHost();

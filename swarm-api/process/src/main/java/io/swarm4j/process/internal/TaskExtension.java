@@ -70,8 +70,8 @@ public interface TaskExtension extends AutoCloseable {
   }
 
   /**
-   * Adds or changes the environment variables that all processes of the task get. This is called
-   * before the placeholders in the values are expanded.
+   * Modifies the environment variables that every process of the task receives. This method is
+   * called while the values in {@code env} still contain unexpanded placeholders.
    */
   default void prepare(Map<String, String> env) {}
 

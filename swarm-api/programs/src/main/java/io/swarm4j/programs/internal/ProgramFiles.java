@@ -84,11 +84,13 @@ final class ProgramFiles {
   }
 
   /**
-   * Creates the mounts and links them into the root folder.
+   * Creates the task's mounts and links them into the task's root folder.
    *
-   * @param commands the scripts of the image's commands, by path
-   * @param dataFolders the paths that get an anonymous volume unless a mount covers them
-   * @return the place on this machine for each path of the container
+   * @param commands the script for each command of the image, keyed by the command's path in the
+   *     container
+   * @param dataFolders the paths in the container that get an anonymous volume unless a mount
+   *     covers them
+   * @return a map from each path in the container to the corresponding path on this machine
    */
   synchronized Map<String, Path> mount(
       Map<String, String> env, Map<String, Path> commands, List<String> dataFolders)

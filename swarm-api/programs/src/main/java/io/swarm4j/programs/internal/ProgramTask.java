@@ -161,8 +161,9 @@ final class ProgramTask implements TaskExtension {
         .forEach(ofMachine::add);
     this.network = new TaskNetwork(context, invocation.program().externalNames(), host.peers());
     this.agent = invocation.isJava() || commands.hasJava() ? new AgentServer(network, time) : null;
-    // A Compose service that is not always restarted may be a client that uses a server's image, so
-    // the image's ports do not count as declared.
+    // Ports that the image declares suggest that the task is a server. Ignore them for a Compose
+    // service that is not always restarted, because it may be a client that merely uses a server's
+    // image.
     boolean declared =
         !invocation.program().ports().isEmpty()
             && !(ComposeProject.includes(context.service()) && !restartsAlways());

@@ -225,11 +225,11 @@ final class TaskNetwork {
   /**
    * Records that the program has bound a port.
    *
-   * @param port the port as the program sees it
-   * @param machinePort the port that is actually bound on this machine
+   * @param port the port number that the program sees
+   * @param machinePort the port number that is actually bound on this machine
    * @param stream true for TCP, and false for UDP
-   * @param serves whether this is a TCP port that the program chose explicitly, which is taken to
-   *     be a server port
+   * @param serves whether the program is assumed to accept connections on the port. This is the
+   *     case for a TCP port whose number the program chose explicitly
    */
   void bound(int port, int machinePort, boolean stream, boolean serves) {
     if (shared != null) {
@@ -294,7 +294,8 @@ final class TaskNetwork {
   InetSocketAddress send(Ip destination, int port) throws IOException {
     Ip to = taskBehind(listening(destination));
     InetSocketAddress named = new InetSocketAddress(to.toInetAddress(), port);
-    // If the receiver has not bound its port yet, reserve the machine port that it will get.
+    // The receiver's port is mapped to a port of this machine. If the receiver has not bound its
+    // port yet, reserve that mapping now.
     InetSocketAddress place =
         shared != null && isOfSwarm(to) ? shared.reserve(List.of(to), port) : named;
     InetSocketAddress relay = relays == null ? null : relays.datagrams(context.task().id(), named);

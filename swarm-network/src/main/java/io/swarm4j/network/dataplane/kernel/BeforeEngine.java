@@ -55,9 +55,10 @@ record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements
   }
 
   /**
-   * Enables the routing of loopback addresses in a container, which the DNS redirection needs in
-   * both directions. Also adds rules that keep other hosts from reaching the container's loopback
-   * listeners. The container's interfaces need not exist yet.
+   * Enables {@code route_localnet} in a container, so that packets with loopback addresses can be
+   * routed. The redirection of DNS traffic needs this setting in both directions. This method also
+   * adds rules that keep other hosts from reaching the container's loopback listeners. The
+   * container's interfaces need not exist yet.
    *
    * @param further additional nft commands to apply in the same transaction
    */

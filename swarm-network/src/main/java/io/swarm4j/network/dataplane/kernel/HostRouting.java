@@ -33,8 +33,10 @@ final class HostRouting {
   private static final String FIRST = "pref 100 from ";
 
   /**
-   * The routing rule that uses the overlay routes as a last resort. A packet needs some route
-   * before it can be marked, and its source address needs a route to pass {@code rp_filter}.
+   * The low-priority routing rule that applies the overlay routes to packets for which the host has
+   * no route. It is needed because a packet must have some route before {@link Steering} can mark
+   * it for an overlay network. The packet's source address also needs a route to pass {@code
+   * rp_filter}.
    */
   private static final String LAST = "pref 40000 from all";
 

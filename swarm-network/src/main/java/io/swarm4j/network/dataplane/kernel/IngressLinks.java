@@ -34,8 +34,8 @@ final class IngressLinks {
   }
 
   /**
-   * Creates, updates and removes ingress interfaces to get from the applied isolation settings to
-   * those of {@code config}.
+   * Creates, updates and removes the tasks' interfaces on the ingress network so that they match
+   * {@code config}. {@code before} holds the settings that are currently in effect.
    */
   void change(Isolation before, KernelConfig config) {
     Isolation after = config.isolation();

@@ -56,8 +56,8 @@ public record KernelConfig(
   }
 
   /**
-   * Creates a configuration for a node that runs no tasks of tenants (named scopes), and therefore
-   * needs no isolation rules.
+   * Creates a configuration without isolation rules. It is for a node that runs no tasks of
+   * tenants.
    */
   public KernelConfig(
       long revision,

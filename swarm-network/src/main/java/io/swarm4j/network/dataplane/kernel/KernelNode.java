@@ -440,8 +440,8 @@ public final class KernelNode {
   }
 
   /**
-   * Reports the ports of a task's container that the Docker Engine publishes itself. The engine's
-   * proxy runs on the host, so the host needs a route to these ports.
+   * Records which ports of a task's container are published by the Docker Engine instead of by the
+   * swarm. The engine's proxy for these ports runs on the host, so the host needs a route to them.
    */
   public void proxied(TaskId task, Set<Integer> ports) {
     loop.execute(

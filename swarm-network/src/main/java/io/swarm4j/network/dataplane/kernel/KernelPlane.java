@@ -324,8 +324,8 @@ public final class KernelPlane implements AutoCloseable {
         () -> {
           if (inForce != null) {
             inForce.tasks().stream()
-                // Removes the DNS redirection of these tasks, which would otherwise point to a
-                // server that no longer exists.
+                // Remove the DNS redirection from each task that has one. The task's queries would
+                // otherwise go to a DNS server that no longer exists.
                 .filter(task -> task.detour() != null)
                 .forEach(task -> kernel.tasks().vacate(task.namespace()));
           }

@@ -5,9 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The part of the host's {@link NatTable} that receives probes of the data path between nodes. A
- * probe is a VXLAN packet sent to the VXLAN port, so that firewalls treat it like overlay traffic.
- * After all filter chains, it is redirected to a socket of the node.
+ * The nftables rules in the host's {@link NatTable} that receive probe packets. Nodes send probes
+ * to each other to test whether overlay traffic gets through.
+ *
+ * <p>A probe is a VXLAN packet that is sent to the VXLAN port, so that firewalls treat it like
+ * overlay traffic. Once a probe has passed all filter chains, these rules redirect it to a socket
+ * of the node.
  */
 final class ProbeChain {
   private static final int VNI = 0xffffff;

@@ -60,8 +60,8 @@ final class Steering {
             reply + toTask,
             reply + "iifname \"s4jb*\"",
             translated + toTask,
-            // This rule covers later packets to a task on another node. The first packet is marked
-            // by the rule that translates it.
+            // This rule marks the packets of a connection that was translated to a task on another
+            // node. The first packet of such a connection is marked by the NAT rule instead.
             translated + "ct reply " + to + GATEWAYS)) {
       commands.add(family.add("rule", INWARD, match + " " + MARK + " accept"));
     }

@@ -87,8 +87,9 @@ final class TaskNamespaces {
   }
 
   /**
-   * Redirects the DNS queries of a starting container to the node's DNS server, until the
-   * container's complete table replaces these rules. May be called from any thread.
+   * Adds nftables rules that redirect the DNS queries of a starting container to the node's DNS
+   * server. The rules are temporary, and are replaced when the container's complete nftables table
+   * is installed. May be called from any thread.
    */
   void leadNames(NetworkNamespace container, Ip server) {
     List<String> commands = new ArrayList<>(List.of("add table " + Family.V4.table()));

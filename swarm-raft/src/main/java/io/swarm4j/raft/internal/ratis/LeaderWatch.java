@@ -34,8 +34,9 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   private static final Duration TURN = Duration.ofMillis(150);
 
   /**
-   * Delay before the leader's port is probed again, which doubles after each probe. An exiting
-   * process closes its port shortly after its connections.
+   * The initial delay between probes of the leader's port. The delay doubles after each probe.
+   * Probes are repeated because an exiting process closes its connections first, and its listening
+   * port only shortly afterwards.
    */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
 

@@ -129,8 +129,9 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   }
 
   /**
-   * Drops the entries of scopes that were removed or have been idle for {@link #KEPT}. An entry
-   * holds only memory, so it does not need to be closed.
+   * Discards the per-tenant state for each tenant whose scope was removed or has been idle for
+   * {@link #KEPT}. That state holds no resources other than memory, so it does not need to be
+   * closed.
    */
   void forgetUnused(Instant now) {
     View view = whole.known();

@@ -316,9 +316,11 @@ public final class LocalEngine implements AutoCloseable {
   }
 
   /**
-   * Rewrites the API version in a request path to a version that the engine supports. The client's
-   * version can be too new if the client negotiated it before the engine responded. It can be too
-   * old because this server supports older versions than some engines do.
+   * Rewrites the API version in a request path to a version that the container engine supports.
+   *
+   * <p>The client negotiates its version with this server rather than with the engine. The version
+   * can be too new if it was negotiated before the engine had reported its own version. It can be
+   * too old because this server accepts older versions than some engines do.
    */
   String target(String asked) {
     int end = asked.indexOf('/', 1);

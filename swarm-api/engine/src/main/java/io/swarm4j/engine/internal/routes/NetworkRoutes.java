@@ -261,11 +261,13 @@ public final class NetworkRoutes {
   }
 
   /**
-   * Adds a {@code label!} filter that keeps the engine from pruning the local networks that
-   * implement swarm networks. The engine considers them unused while their containers are stopped.
+   * Adds a {@code label!} filter to a prune request, so that the container engine keeps the local
+   * networks that implement swarm networks. The engine would otherwise prune them while their
+   * containers are stopped.
    *
-   * <p>A client's own {@code label!} filter is left unchanged, because the engine spares only the
-   * networks that have all listed labels.
+   * <p>If the client has set its own {@code label!} filter, the request is left unchanged. The
+   * engine keeps only the networks that have all listed labels, so adding a label would expose the
+   * networks that the client wanted to keep.
    */
   private static Call sparingOurs(Call call) {
     Map<String, Set<String>> filters = FilterJson.read(call.query().get("filters", ""));

@@ -63,8 +63,10 @@ public final class NodeRoutes {
   }
 
   /**
-   * Returns the nodes that have tasks in the view. Tenants may see these nodes, because the docker
-   * CLI's progress display counts only tasks on nodes that are not down.
+   * Returns the nodes to which the tasks in the view are assigned.
+   *
+   * <p>Tenants are allowed to see these nodes because the docker CLI needs them to display a
+   * service's progress. The CLI counts a task only if it knows that the task's node is not down.
    */
   private static List<Node> withTasks(View view) {
     return view.tasks().stream()

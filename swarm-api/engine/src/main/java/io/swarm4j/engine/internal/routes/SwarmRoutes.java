@@ -106,8 +106,9 @@ public final class SwarmRoutes {
   }
 
   /**
-   * Handles {@code docker swarm init --force-new-cluster} on a running manager. This works only for
-   * the sole manager at its current address, which keeps its swarm and applies the new settings.
+   * Handles {@code docker swarm init --force-new-cluster} on a running manager. The manager keeps
+   * its existing swarm and applies the settings in the request. The request is rejected if the
+   * swarm has other managers, or if it would change the manager's address.
    */
   private Response continueAlone(Fields body, EntryOptions options) {
     View view = access.local().knownView();

@@ -73,8 +73,8 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   /**
-   * Returns the messages that apply the updates to a worker that was up to date before. The list is
-   * empty if no update affects the worker.
+   * Returns the messages that send changes of the network state to a worker node. The worker must
+   * already have all earlier changes. The list is empty if none of the changes affects the worker.
    */
   List<FromManager> follow(List<Update> updates) {
     return messages(steps(interest, updates), updates.stream().anyMatch(Update::movesService));

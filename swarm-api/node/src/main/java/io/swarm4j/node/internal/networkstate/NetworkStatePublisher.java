@@ -106,9 +106,12 @@ public final class NetworkStatePublisher {
   }
 
   /**
-   * Removes all subscriptions and the published state when this manager loses leadership. A
-   * snapshot can change a follower's state without commits, so the published state could not be
-   * kept up to date.
+   * Removes all subscriptions and discards the published network state, because this manager has
+   * lost leadership.
+   *
+   * <p>This class tracks the state by observing commits. A follower's state can also be replaced by
+   * a snapshot, which produces no commits, so a follower could not keep the published state up to
+   * date.
    */
   public void reset() {
     List.copyOf(byNode.values()).forEach(this::unsubscribe);

@@ -165,8 +165,8 @@ final class NetworkStateTable {
   }
 
   /**
-   * Returns the table entry of the cluster object or of a network. These objects always have an
-   * entry.
+   * Returns the row of this table for {@code object}, which must be the cluster object or a
+   * network. Such objects always have a row.
    */
   Row row(StoreObject object) {
     return Objects.requireNonNull(bucketOf(object.id()).get(object.id()));

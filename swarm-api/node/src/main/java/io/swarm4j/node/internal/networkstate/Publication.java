@@ -64,8 +64,9 @@ final class Publication {
   }
 
   /**
-   * Reduces a worker node's subscription to the parts that matter for this update, so that more
-   * workers can share the same messages.
+   * Returns a copy of a worker node's subscription without the topics and subnets that these
+   * updates do not affect. Workers whose reduced subscriptions are equal can share the same
+   * messages.
    */
   private NetworkInterest narrowed(NetworkInterest interest) {
     Set<NetworkId> topics = new HashSet<>(interest.topics());

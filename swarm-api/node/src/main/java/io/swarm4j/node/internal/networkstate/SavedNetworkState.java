@@ -234,8 +234,8 @@ public final class SavedNetworkState implements AutoCloseable {
   }
 
   /**
-   * Stops saving and deletes the file, because the node has stopped its tasks. This method can be
-   * called from any thread.
+   * Deletes the file with the saved network state, and prevents further saves. The file is no
+   * longer needed once the node has stopped its tasks. This method can be called from any thread.
    */
   @Override
   public synchronized void close() throws IOException {

@@ -103,9 +103,9 @@ public final class AutolockReconciler {
   }
 
   /**
-   * Waits up to five seconds for a change that is in progress. A user who has received the unlock
-   * key expects the files to be locked, even if the manager stops immediately. This method must not
-   * be called on the manager's loop.
+   * Waits up to five seconds until a change of the autolock setting has been applied to this
+   * manager's files. A user who has received the unlock key expects the files to be locked, even if
+   * the manager stops immediately afterwards. This method must not be called on the manager's loop.
    */
   public void finish() {
     try {

@@ -130,8 +130,8 @@ final class RelayClient implements AutoCloseable {
   }
 
   /**
-   * The local listener for one port of a remote task. The listener is open only while the task
-   * accepts connections.
+   * A listening socket on this machine that forwards connections to one port of a task on another
+   * machine. The socket is open only while the task accepts connections.
    */
   private final class Mirror {
     private final Place place;

@@ -33,8 +33,9 @@ public final class EarlyCalls {
   }
 
   /**
-   * Returns a stage that completes once this manager either is ready to lead or is not the elected
-   * leader. The stage fails if the caller cancels its gRPC call first.
+   * Returns a stage that delays a gRPC call while this manager has won an election but is not yet
+   * ready to lead. The stage completes once the manager is ready, or when it is not the elected
+   * leader. The stage fails if the caller cancels the gRPC call first.
    */
   CompletionStage<@Nullable Void> decided() {
     if (manager.isLeading() || !elected.getAsBoolean()) {

@@ -42,8 +42,9 @@ public final class MeetClient implements AutoCloseable {
   private final ManagerClient client;
 
   /**
-   * Creates a client that presents the credentials {@code own}. The other members do not need to
-   * trust these credentials, because the cluster secret authenticates the call.
+   * Creates a client for calling the other members of the cluster. The client presents the TLS
+   * credentials {@code own}. The members need not trust these credentials, because each call is
+   * authenticated with the cluster secret.
    */
   public MeetClient(ClusterSecret secret, NodeCredentials own, GrpcEventLoops loops) {
     this.secret = secret;

@@ -77,8 +77,9 @@ public final class RemoteManagers implements Managers {
   }
 
   /**
-   * Makes {@code connection} the current connection, and returns the headers that let the leader
-   * resume from the network state of earlier sessions.
+   * Makes {@code connection} the current connection, and returns the gRPC headers for opening it.
+   * The headers contain checksums of the network state that this node received in earlier sessions,
+   * so that the leader need not send that state again.
    */
   private synchronized Metadata resume(Connection connection) {
     resumed = connection;

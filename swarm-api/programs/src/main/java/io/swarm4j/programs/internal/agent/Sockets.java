@@ -51,8 +51,9 @@ public final class Sockets {
       int place = mapped ? Integer.parseInt(Parent.ask(Parent.PLACE, "" + port)) : port;
       Natives.bind(fd, ipv6, exclusive, Addresses.BOUND, place);
     } catch (BindException taken) {
-      // With mapped ports, another process may have taken the reserved machine port before this
-      // bind. In that case, bind any free port instead.
+      // If the program's ports are mapped to other ports of this machine, an unrelated process may
+      // have taken the port that was reserved for this bind. In that case, bind any free port
+      // instead.
       boolean lost = Settings.MAPPED && !STREAMS.containsKey(port) && !DATAGRAMS.containsKey(port);
       InetAddress earlier = bound.get(port);
       if (!lost && (earlier == null || overlap(earlier, address))) {
