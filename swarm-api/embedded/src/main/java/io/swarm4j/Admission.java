@@ -174,8 +174,9 @@ public interface Admission {
     Restricted allowing(String... fields);
 
     /**
-     * Returns a copy of this profile that sets different limits on tasks that have none. The
-     * defaults are 0.5 CPUs, 512 MiB of memory and 1,024 processes.
+     * Returns a copy of this profile with different default resource limits. The profile applies
+     * these limits to tasks whose spec sets none. Initially they are 0.5 CPUs, 512 MiB of memory
+     * and 1,024 processes.
      *
      * @param limits the CPU and memory limits, where 0 sets no limit
      * @param processes the limit on processes, which is also the highest limit that a task may

@@ -116,7 +116,8 @@ final class ScalingController implements Controller {
   private static @Nullable Decision decide(
       Policy policy, Service service, int replicas, Services services, Observation seen) {
     if (replicas == 0) {
-      return null; // Does not scale the service, because its owner has stopped it on purpose.
+      // Do not scale up from 0 replicas, because the user has stopped the service on purpose.
+      return null;
     }
     int bounded = bounded(policy, replicas);
     if (bounded < replicas) {
@@ -225,9 +226,12 @@ final class ScalingController implements Controller {
     }
 
     /**
-     * Records a sample and returns the total load of the ready tasks, or empty if data is missing.
-     * The CPU time of a task that has just become ready is ignored, because startup work is not
-     * load.
+     * Returns the total load of a service's ready tasks, or empty if data is missing. The usage in
+     * {@code report} is remembered, because CPU load is computed from the difference between two
+     * calls.
+     *
+     * <p>The CPU time of a task that was not ready at the previous call is ignored, because startup
+     * work is not load.
      */
     synchronized OptionalDouble load(Metric metric, List<Task> tasks, UsageReport report) {
       Map<TaskId, Usage> before = earlier;

@@ -74,8 +74,9 @@ public record ServiceAccount(
   }
 
   /**
-   * Checks whether a rolling update is still replacing tasks. Tasks of an earlier spec may then be
-   * running, and {@code running} does not count them.
+   * Checks whether a rolling update is still replacing tasks. During an update, tasks of an earlier
+   * spec may still be running, although the {@link #running} count includes only tasks of the
+   * current spec.
    */
   private boolean isMidRollout() {
     UpdateStatus status = service.updateStatus();

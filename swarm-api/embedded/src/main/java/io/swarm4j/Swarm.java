@@ -108,8 +108,7 @@ public final class Swarm implements AutoCloseable {
   private final Host engine;
 
   /**
-   * The API backend that is confined to the scope (tenant) in which this instance looks up and
-   * lists objects.
+   * The API backend for lookups and listings, which sees only the objects of this instance's scope.
    */
   private final Host own;
 

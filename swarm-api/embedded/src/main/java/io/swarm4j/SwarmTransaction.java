@@ -98,9 +98,9 @@ public interface SwarmTransaction {
   /**
    * Creates or updates a service, as {@link Services#apply(ServiceSpec)} does.
    *
-   * <p>If an update to the same spec was aborted or rolled back earlier, this method starts that
-   * update again when it is called in {@link Swarm#transact}, where each request id counts as a new
-   * request. In a controller, it does not start such an update again.
+   * <p>An earlier update to the same spec may have been aborted or rolled back. Within {@link
+   * Swarm#transact}, this method then starts that update again, because each request id counts as a
+   * new request. Within a controller, it does not start the update again.
    *
    * @param spec the desired description of the service
    * @return a handle through which the service can be given an owner

@@ -34,8 +34,8 @@ public interface SwarmVolumes {
   Volume get(String volume);
 
   /**
-   * Explains which node has a volume, which slots' data the volume holds, and which tasks use it or
-   * are waiting for it.
+   * Returns a status report for a volume. The report names the node that has the volume, the
+   * service replicas whose data it holds, and the tasks that use it or are waiting for it.
    *
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @return the status report

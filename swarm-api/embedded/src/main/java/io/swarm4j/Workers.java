@@ -117,9 +117,9 @@ public final class Workers implements RuntimeFactory {
   public interface Function {
 
     /**
-     * Handles one call.
+     * Executes one run of the job.
      *
-     * @param call the lease of this run, which provides the caller's parameters
+     * @param call provides the caller's parameters, and tells the code when it must stop
      * @return the result, which may have up to 16 KiB in UTF-8; null is treated as an empty string
      * @throws Exception if the work fails; the caller then receives a {@link
      *     io.swarm4j.model.ConflictException} that contains the error

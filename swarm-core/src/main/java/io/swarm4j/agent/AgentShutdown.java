@@ -203,7 +203,8 @@ final class AgentShutdown {
   CompletableFuture<Void> expel(TaskRun run) {
     Duration grace = run.isFenced() ? fencing.timing().stopGrace(run.grace()) : run.grace();
     return retire(run, grace)
-        // If the stop fails, the removal tries again and logs the error.
+        // Ignore a failure to stop the task. The call of run.remove() below tries again and logs
+        // the error.
         .exceptionally(failure -> null)
         .thenRunAsync(
             () -> {

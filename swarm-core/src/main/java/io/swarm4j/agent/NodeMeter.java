@@ -199,7 +199,8 @@ final class NodeMeter {
   }
 
   /**
-   * Keeps usage totals that the leader has not stored yet, so that they survive a change of leader.
+   * Keeps a copy of tasks' resource usage totals that the leader has not stored yet. This node
+   * sends the copy when it next registers with a leader, so the totals survive a change of leader.
    */
   void remember(List<Sample> totals) {
     MonotonicTime now = MonotonicTime.now(loop);

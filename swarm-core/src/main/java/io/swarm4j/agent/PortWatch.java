@@ -111,8 +111,8 @@ final class PortWatch implements AutoCloseable {
     }
     Integer port = mostWanted(closedPorts());
     if (port != null) {
-      // The pause grows slowly, so that the added delay stays a small fraction of the task's
-      // startup time.
+      // Probe the ports again after a pause. The pause grows by only an eighth each time, so that
+      // the delay in noticing an open port stays small compared with the task's startup time.
       next = loop.schedule(pause, this::probe);
       pause = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(8)) : pause;
       if (spareTimeout == null && !open.isEmpty() && !published.contains(port)) {

@@ -77,11 +77,12 @@ public final class TaskAddresses {
 
   /**
    * Returns the socket address to which the task must connect in order to reach {@code port} on one
-   * of {@code addresses}.
+   * of {@code addresses}. If all tasks share 127.0.0.1, the port is translated to the port of this
+   * machine on which the destination really listens.
    *
    * @param addresses the addresses that {@link #resolve} has returned for the destination
-   * @throws ConnectException if the port mapping shows that nothing in the swarm listens on that
-   *     port
+   * @throws ConnectException if ports are translated, and no task or service listens on that port
+   *     of the destination
    */
   public static InetSocketAddress reach(TaskContext context, List<InetAddress> addresses, int port)
       throws ConnectException {

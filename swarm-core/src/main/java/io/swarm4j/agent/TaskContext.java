@@ -122,8 +122,8 @@ public record TaskContext(
       CONFIG;
 
       /**
-       * Returns the directory inside the task against which relative targets of this kind are
-       * resolved.
+       * Returns the default directory of secrets or of configs inside a task. A relative target
+       * path of such a file is resolved against this directory.
        */
       public String folder() {
         return this == SECRET ? FileTarget.SECRETS : "/";

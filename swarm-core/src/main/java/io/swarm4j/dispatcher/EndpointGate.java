@@ -23,6 +23,9 @@ public interface EndpointGate {
    */
   CompletionStage<Void> withdrawn(Task task, long revision);
 
-  /** A gate that never delays a stop, for swarms that have no endpoints to withdraw. */
+  /**
+   * A gate that lets every task stop immediately. It is for swarms in which no load balancer has to
+   * stop sending connections to the task first.
+   */
   EndpointGate OPEN = (task, revision) -> CompletableFuture.completedFuture(null);
 }

@@ -122,7 +122,8 @@ final class ReconnectGrace {
         usual,
         tx -> {
           if (covers(node == null ? null : tx.node(node))) {
-            // Check again soon, because the deadline moves closer as nodes reconnect.
+            // The extra time has not elapsed, so wait again. Do not wait for all of it at once,
+            // because the extra time shrinks as other nodes reconnect.
             Duration rest = MonotonicTime.now(loop).until(until);
             await(control, node, rest.compareTo(shortest(tx)) < 0 ? rest : shortest(tx), giveUp);
           } else {

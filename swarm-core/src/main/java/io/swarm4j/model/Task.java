@@ -150,9 +150,9 @@ public record Task(
   }
 
   /**
-   * {@return the address at which this task is reachable on one of its networks} This is the
-   * address of the attachment, unless the node has reported a different address that applies to all
-   * of the task's networks.
+   * {@return the address at which this task is reachable on one of its networks} This is normally
+   * the address in {@code attachment}. If the task's node has reported a different address in the
+   * container status, that address is returned for every network.
    *
    * @param attachment one of this task's network attachments
    */

@@ -21,9 +21,9 @@ public record TaskId(long hi, long lo) implements Id {
   public static final int BATCH_MASK = 0xFF;
 
   /**
-   * {@return the 32 bits that determine the position of this task in large tables} Tasks that were
-   * created together have adjacent values. Otherwise the values are distributed about as well as
-   * hash codes.
+   * {@return 32 bits of this id that large hash tables use in place of a hash code} Tasks that were
+   * created together have adjacent values, so they are stored close together in memory. Otherwise
+   * the values are distributed about as well as hash codes.
    */
   public int locality() {
     return (int) lo;

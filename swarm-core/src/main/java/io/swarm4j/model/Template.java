@@ -109,8 +109,9 @@ public final class Template {
     public static final int OUTPUT = 4 << 20;
 
     /**
-     * The maximum work for all templates of a task when a new spec is validated. Work is measured
-     * in characters that are read or computed, plus a fixed amount for each evaluation step.
+     * The limit on the cost of evaluating all templates of a task while a new spec is validated.
+     * The cost is the number of characters that are read or computed, plus a fixed amount for each
+     * evaluation step.
      */
     public static final int WORK = 20_000_000;
 

@@ -45,8 +45,8 @@ final class JobServices {
   }
 
   /**
-   * Advances all active runs of a job. Returns false if the transaction became full before all work
-   * was done.
+   * Creates the missing tasks for each active run of a job, and finishes the runs that are over.
+   * Returns false if the transaction reached its size limit before all runs were handled.
    */
   boolean reconcile(Transaction tx, Service service) {
     Service present = welcome(tx, takeNotice(tx, service));

@@ -245,8 +245,9 @@ final class LostNodes {
   }
 
   /**
-   * Checks whether a task on a down node should be kept although it gets a replacement, so that the
-   * original task continues if the node returns.
+   * Checks whether the service's task on the given node should be kept although the node is down.
+   * The task still gets a replacement. It is kept if the service's disconnect policy prefers the
+   * original task when the node returns.
    */
   static boolean survives(Transaction tx, Service service, NodeId id) {
     Node node = tx.node(id);

@@ -46,8 +46,9 @@ public final class NodeLoad {
   }
 
   /**
-   * Checks whether a task counts towards the load of its node. A task that waits to inherit the
-   * resources of its predecessor on the same node does not count.
+   * Checks whether a task counts towards the reserved resources of its node. A replacement task
+   * does not count while it waits for the old task on the same node to stop, because it will reuse
+   * the old task's resources.
    */
   public static boolean takesRoom(Task task) {
     return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED) && !task.waitsForRoom();

@@ -211,8 +211,8 @@ final class PendingStarts {
   }
 
   /**
-   * Starts the timeout for an old task that has just been ordered to stop, if a replacement task is
-   * waiting for it.
+   * Notes that an old task has just been ordered to stop. If a replacement task is waiting for the
+   * old task to terminate, this starts the timeout after which the replacement stops waiting.
    */
   void toldToEnd(Transaction tx, TaskId predecessor) {
     if (living.remove(predecessor)) {
@@ -294,9 +294,9 @@ final class PendingStarts {
   }
 
   /**
-   * Stops waiting for the predecessors on a node that is down or removed. Predecessors that must
-   * never overlap with their successor (fenced tasks) are still awaited, and so are predecessors
-   * whose successor is on the same down node.
+   * Lets replacement tasks stop waiting for old tasks on a node that is down or removed. A
+   * replacement keeps waiting if its service forbids overlapping tasks. It also keeps waiting if it
+   * is assigned to the same node as the old task, and that node is down but not removed.
    */
   void lost(Node node, Transaction tx) {
     for (TaskId predecessor : List.copyOf(byPredecessor.keySet())) {

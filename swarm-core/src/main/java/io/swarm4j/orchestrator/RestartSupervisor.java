@@ -257,8 +257,9 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Handles a task that terminated on its own while it was being moved. Its prepared successors
-   * take its place if the restart policy allows another task, and are removed otherwise.
+   * Handles a task that terminated on its own while it was being moved to another node. The
+   * replacement tasks for the move already exist. They are kept if the restart policy allows
+   * another task, and are removed otherwise.
    */
   private void endedBeforeItsMove(Transaction tx, Service service, Task old) {
     List<Task> moves = Takeovers.movesOf(tx, old);

@@ -160,8 +160,9 @@ final class Rollout {
   }
 
   /**
-   * Checks whether this roll-out still applies to a changed service. This requires that the change
-   * replaces no task, and that the direction (update or rollback) is the same.
+   * Checks whether this roll-out can continue after the service's spec has changed to that of
+   * {@code present}. It can if the change replaces no tasks, as with scaling, and does not turn an
+   * update into a rollback or vice versa.
    */
   boolean isOf(Service present, boolean isRollback) {
     return rollback == isRollback && OutdatedTasks.isOfSameRelease(spec, present.spec());
@@ -424,8 +425,10 @@ final class Rollout {
   }
 
   /**
-   * Creates a successor on the node of an old task, which must stop first to make room. Returns
-   * null if the successor would not fit there either.
+   * Creates a replacement task on the node of one of the {@code serving} tasks, to start after
+   * those tasks have stopped. This is the fallback if no node has room for the replacement while
+   * the old tasks run. Returns null if the replacement would not fit on their nodes even after they
+   * have stopped.
    */
   private @Nullable Task beginInPlace(
       Transaction tx, Service present, PlacementCheck places, List<Task> serving) {

@@ -104,8 +104,11 @@ public final class ServiceWrites {
 
   /**
    * Returns a copy of the service with a new spec to roll out. If the update policy requires jobs,
-   * canaries or approval first, the roll-out is put on hold. It is not put on hold if the new spec
-   * would replace no task of the last stable spec.
+   * canary tasks or approval first, the roll-out is put on hold until then.
+   *
+   * <p>There are two exceptions. The roll-out is not put on hold if it would replace no task of the
+   * spec to which it could be rolled back. Nor is it put on hold if there is no such spec and the
+   * policy names no jobs.
    */
   private static Service release(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = revise(tx, service, spec).withoutUpdateStatus().withAbandonedVersion(0);
@@ -153,10 +156,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Approves an update that is waiting to replace tasks (a held release). The update replaces the
-   * old tasks as soon as its jobs have completed and its canaries are ready.
+   * Approves a service update that is on hold, so that it may replace the old tasks. The
+   * replacement begins as soon as the jobs that precede the update have completed and its canary
+   * tasks are ready.
    *
-   * @throws ConflictException if no release is held, or the held release has failed
+   * @throws ConflictException if no update is on hold, or the update on hold has failed
    */
   public static Service promote(Transaction tx, Service service) {
     Service promoted = Holds.promoted(service);
@@ -467,9 +471,11 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns the last spec version of each of the service's most recent releases before {@code
-   * next}. A release is a spec change that replaces tasks. These versions are retained, so that
-   * repeated scaling does not evict earlier releases from the service's spec history.
+   * Returns the spec versions that must stay in the service's spec history when {@code next} is
+   * stored. These are the last version of each of the most recent releases.
+   *
+   * <p>A release begins with a spec change that replaces tasks. Scaling adds a version but no
+   * release, so repeated scaling would otherwise push earlier releases out of the history.
    */
   private static List<Long> lastOfReleases(Service service, ServiceSpec next, int most) {
     List<Long> versions = new ArrayList<>();

@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Resolves slots that have several active tasks. A stand-in is a task that runs in place of an
- * unreachable task of the same slot. When the unreachable task returns, this class decides which
- * task keeps running.
+ * Decides which task keeps running when one replica of a service has several active tasks. This
+ * happens when the node of a task becomes unreachable, a replacement is started, and the node then
+ * reconnects. The replacement is called a stand-in.
  */
 final class StandIns {
   private StandIns() {}

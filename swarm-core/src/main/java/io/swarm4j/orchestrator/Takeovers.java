@@ -290,8 +290,9 @@ public final class Takeovers {
   }
 
   /**
-   * Returns how many more tasks of a service may become unavailable under its move policy. Tasks
-   * that are already missing for any reason are deducted, so the result can be negative.
+   * Returns how many more tasks of a service may be taken out of service to move them to other
+   * nodes. This is the limit in the service's {@link MovePolicy}, minus the replicas that are
+   * already unavailable for any reason. The result can be negative.
    */
   public static int spare(State state, Service service) {
     int wanted = wanted(state, service);

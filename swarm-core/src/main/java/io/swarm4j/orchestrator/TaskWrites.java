@@ -48,9 +48,10 @@ final class TaskWrites {
   }
 
   /**
-   * Orders a waiting task to start. If its dependencies are not satisfied, or it must not overlap
-   * with an earlier task of its slot that may still be running, records that reason in its status
-   * instead.
+   * Orders a waiting task to start, unless it must keep waiting. A task must wait while its
+   * dependencies are not satisfied. If its service forbids overlapping tasks, it must also wait
+   * while an earlier task of the same slot may still be running. The reason for waiting is recorded
+   * in the task's status.
    */
   static Task release(Transaction tx, Task task) {
     List<Task> holders = FenceGate.holdersBefore(tx, task);

@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls out a changed spec slot by slot, according to the service's update or rollback policy. The
- * rules are the same as in Docker:
+ * Rolls out a changed spec slot by slot, according to the service's update or rollback policy. A
+ * slot is the position of one replica. The rules are the same as in Docker:
  *
  * <ul>
  *   <li>At most {@code parallelism} slots are replaced at a time, with a pause of {@code delay}
@@ -47,8 +47,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The roll-out completes one {@code monitor} period after the last slot.
  * </ul>
  *
- * <p>While a roll-out is paused, a failed slot is refilled with the new spec, unless the policy
- * says to hold it. A held release first passes through {@link Releases}.
+ * <p>While a roll-out is paused, a failed task is replaced by a task with the new spec, unless the
+ * policy specifies {@link UpdatePolicy.WhilePaused#HOLD}. An update that must wait for jobs, canary
+ * tasks or approval is first handled by {@link Releases}.
  *
  * <p>This reconciler owns one {@link Rollout} for each service that is being updated, and runs on
  * the leader's loop. Progress is not stored separately. A new leader derives it from the tasks and

@@ -13,9 +13,12 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Checks that a fenced slot never runs two tasks at once, and that its fencing tokens increase. The
- * check observes the tasks that actually run, not the managers' view of them. It therefore also
- * covers machines that were removed from the swarm or whose disk was copied.
+ * Checks the guarantees of services with the disconnect policy {@code Fence}. No replica of such a
+ * service may ever run two tasks at once, and each new task of a replica must have a higher fencing
+ * token.
+ *
+ * <p>The check observes the tasks that actually run, not the managers' view of them. It therefore
+ * also covers machines that were removed from the swarm or whose disk was copied.
  */
 final class FencingInvariants {
   static final String ONE_HOLDER = "a fenced slot has one task that runs at most";

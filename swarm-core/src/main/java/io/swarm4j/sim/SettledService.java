@@ -200,8 +200,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   private boolean isCrashing(Task task) {
     Reason reason = task.status().reason();
     boolean waits =
-        // A terminated task also counts as waiting if it failed before it was allowed to start, as
-        // happens with a missing image.
+        // A task also counts as waiting to restart if it has failed while its desired state is
+        // still READY. It then failed before it was told to start, for example because its image is
+        // missing.
         endedByItself(task)
             ? task.desiredState() == TaskState.READY
             : reason instanceof Reason.CrashLoop || reason instanceof Reason.RestartDelay;

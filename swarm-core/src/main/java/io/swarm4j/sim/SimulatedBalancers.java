@@ -171,8 +171,8 @@ final class SimulatedBalancers {
   }
 
   /**
-   * Returns the gate with which the dispatchers delay stopping a task until all balancers have
-   * withdrawn it.
+   * Returns the {@link EndpointGate} for the simulated managers. It delays stopping a task until no
+   * simulated load balancer sends new connections to the task.
    */
   EndpointGate gate() {
     return (task, revision) -> {

@@ -139,9 +139,9 @@ final class SimulatedMember implements Formation.Member {
   }
 
   /**
-   * Replaces the node id on the cluster member's disk. This is needed when the simulation switches
-   * from its simplified model of cluster formation to the real manager code, where the member's
-   * machine has a different node id.
+   * Replaces the node id on this member's simulated disk. The simulation forms a cluster with a
+   * simplified model, and then switches to the real manager code. That code knows the member's
+   * machine by a different node id, so the id on the disk must be replaced.
    */
   void identifyAs(NodeId id) {
     disk = new Disk(disk.phase(), disk.swarm(), id);

@@ -196,7 +196,10 @@ final class SimulatedMembers {
     upgrade(name, named(name).release);
   }
 
-  /** Kills a member and erases its disk, unless that would cost a complete swarm its quorum. */
+  /**
+   * Kills a cluster member and erases its disk. Does nothing if all members have already joined the
+   * swarm and the other members would not form a majority.
+   */
   void loseDisk(String name) {
     if (canLose(named(name))) {
       destroyDisk(name);

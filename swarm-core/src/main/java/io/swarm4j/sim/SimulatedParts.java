@@ -64,12 +64,13 @@ public interface SimulatedParts {
   }
 
   /**
-   * Checks the leader's reconcilers after the swarm has settled. It looks for cached data that
-   * differs from the committed state, and for tasks that wait for something which is available.
+   * Checks the internal state of the leader's control loop after the swarm has settled. This finds
+   * cached data that differs from the committed state. It also finds tasks that are still waiting,
+   * although what they need is available.
    *
-   * @param components the reconcilers of the leader
+   * @param components the reconcilers that make up the leader's control loop
    * @param atRest the committed state
-   * @return a description of each inconsistency, which by default is an empty list
+   * @return a description of each inconsistency. The default implementation returns an empty list
    */
   default List<String> inconsistencies(List<? extends Reconciler> components, State atRest) {
     return List.of();

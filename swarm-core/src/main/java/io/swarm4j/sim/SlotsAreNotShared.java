@@ -30,12 +30,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a service's slot (replica position) has at most one live task, or one per spec
- * version with start-first updates. The slot may also hold a replacement task that is waiting to
+ * Checks that no replica of a service has more live tasks than its update order allows. A slot is
+ * the position of one replica, such as {@code web.2}. It may have one live task, or one for each
+ * spec version with start-first updates. It may also have a replacement task that is waiting to
  * take over. The replacement may run next to the old task only if the update order is start-first.
  *
- * <p>A task may be allowed to start only after the earlier tasks in its slot have terminated or
- * become unreachable, or after their stop grace period plus one minute has passed.
+ * <p>This class also checks that no task is told to start too early. Each earlier task in the slot
+ * must have terminated or become unreachable, or must have had its stop grace period plus one
+ * minute to stop.
  */
 final class SlotsAreNotShared implements Invariant {
   private static final Duration TIME_TO_END = Duration.ofMinutes(1);

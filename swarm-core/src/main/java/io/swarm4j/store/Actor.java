@@ -54,8 +54,8 @@ public final class Actor {
   }
 
   /**
-   * Wraps a function so that it runs on behalf of the current thread's actor, on whichever thread
-   * it is later called.
+   * Wraps a function so that its requests are attributed to the user or client for whom the current
+   * thread is acting. The returned function may be called later on any thread.
    */
   public static <A, B> Function<A, B> keep(Function<A, B> next) {
     String name = current();

@@ -94,7 +94,8 @@ public final class Confinement {
       return whole.in(Scope.DEFAULT);
     }
     Scope scope = whole.scope(id);
-    // Gives a deleted scope a name that matches no objects. No real scope name starts with a dot.
+    // If the scope was deleted, confine the view to a made-up name, so that it contains no scoped
+    // objects. No real scope name starts with a dot.
     return whole.in(scope == null ? "." + id : scope.name());
   }
 
@@ -123,7 +124,8 @@ public final class Confinement {
   }
 
   /**
-   * Returns all objects of a named scope except its tasks, whose lifecycle follows their services.
+   * Returns all objects that belong to a tenant's scope, except tasks. Tasks are omitted because
+   * they are created and deleted together with their services.
    */
   public static List<StoreObject> members(Transaction tx, String scope) {
     StoreTransaction whole = (StoreTransaction) whole(tx);

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class FeatureGate {
   /**
-   * Holds the codec so that it is created lazily. The codec is needed only while a swarm still
-   * stores its data in the format of an older version.
+   * Creates the {@link RecordCodec} lazily, on first use. The codec is needed only while a swarm
+   * still stores its data in the format of an older Swarm4J version.
    */
   private static final class Older {
     private static final RecordCodec CODEC = RecordCodec.create();

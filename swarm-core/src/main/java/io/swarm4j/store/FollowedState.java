@@ -138,9 +138,9 @@ public final class FollowedState implements AutoCloseable {
     private @Nullable AutoCloseable watch;
 
     /**
-     * Whether the current view came from the followed local store. Comparing revisions does not
-     * show this, because a view that the node received from a manager while it was a worker node
-     * can have the same revision.
+     * Whether {@code view} came from {@code store}, as opposed to a remote manager. A node receives
+     * its state from a remote manager until it is promoted to manager. The revision does not show
+     * the origin, because a view from either source can have the same revision.
      */
     private boolean own;
 

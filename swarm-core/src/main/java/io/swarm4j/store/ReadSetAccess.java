@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the bridge through which {@link ReadSet} makes views and transactions record their
- * queries.
+ * Implements {@link ReadSet.Access}, through which a {@link ReadSet} attaches itself to a view or
+ * transaction. The view or transaction then records each of its queries in that read set.
  */
 final class ReadSetAccess implements ReadSet.Access {
   @Override

@@ -114,11 +114,11 @@ record ScopeTable(
   }
 
   /**
-   * Returns the objects of the given type in a named scope. For the type {@link StoreObject},
-   * returns all objects except tasks.
+   * Returns the objects of the given type that belong to a tenant's scope. For the type {@link
+   * StoreObject}, returns all objects of the scope except tasks.
    *
-   * @param find looks up an object by id; it may return null for an object that a reconstructed
-   *     earlier state does not contain
+   * @param find looks up an object by id. It may return null when it reads a past state that was
+   *     rebuilt from the history, and the object is then skipped
    */
   <T> List<T> owned(String scope, Class<T> type, Function<Id, @Nullable StoreObject> find) {
     List<T> found = new ArrayList<>();

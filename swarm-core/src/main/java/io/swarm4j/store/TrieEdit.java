@@ -42,7 +42,10 @@ final class TrieEdit {
     }
   }
 
-  /** Releases the owner token, which makes all nodes created so far immutable. */
+  /**
+   * Stops modifying trie nodes in place. All nodes that this editor has created so far become
+   * immutable, and later changes copy them.
+   */
   void disown() {
     owner = null;
   }

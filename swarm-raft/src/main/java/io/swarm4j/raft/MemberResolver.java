@@ -18,13 +18,13 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC name resolver that maps member ids to their current addresses. Ratis connects to targets
- * of the form {@code swarm4j:///group/member?from=caller}.
+ * A gRPC name resolver that maps the ids of Raft members to their current addresses. Ratis connects
+ * to targets of the form {@code swarm4j:///group/member?from=caller}.
  *
- * <p>gRPC registers resolvers per JVM, so a single instance serves all groups and holds the address
- * books of all open logs. Several members of a group may share a JVM, so the caller's own address
- * book is searched first. The other books are the fallback, because a target from a stored
- * configuration may name another caller or none.
+ * <p>gRPC registers resolvers per JVM, so a single instance serves all Raft groups. Each member
+ * that runs in this JVM registers its own {@link AddressBook} of peers. A lookup first searches the
+ * book of the caller that the target names. It then searches the books of the group's other
+ * members, because a target from a stored Raft configuration may name a different caller, or none.
  */
 final class MemberResolver extends NameResolverProvider {
   private static final String SCHEME = "swarm4j";

@@ -62,9 +62,9 @@ public final class RaftRecovery {
   }
 
   /**
-   * Creates a new Raft group that has the survivor as its only member and starts with the state of
-   * the plan. The group has a new id, so messages from the old group cannot reach it. The old log
-   * is kept under a name that ends in {@code .superseded}.
+   * Creates a new Raft group whose only member is the surviving manager that the plan names. The
+   * group starts with the state in the plan. It has a new id, so messages from the old group cannot
+   * reach it. The old log is kept under a name that ends in {@code .superseded}.
    *
    * @return the id of the new group, for the {@link RaftOptions} of the next start
    * @throws ConflictException if the manager is running, or its directory has changed since the

@@ -327,8 +327,9 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /**
-   * Returns the last applied entry that is fully included in the state of the given revision, or
-   * null if that entry is no longer remembered.
+   * Returns the Raft log position at which a snapshot of the given revision belongs. This is the
+   * last applied entry that did not advance the state beyond that revision. Returns null if that
+   * entry is no longer remembered.
    */
   private synchronized @Nullable Mark label(long revision) {
     Mark last = null;

@@ -53,8 +53,9 @@ final class Backlog implements ClusterModel.Listener {
   private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
 
   /**
-   * The tasks with affinity or topology rules that do not fit on their preassigned node. They are
-   * tracked separately, because a change on another node can make them placeable.
+   * The tasks with affinity or topology rules that must run on one specific node, but cannot run
+   * there now. They are tracked separately, because their rules refer to other tasks, so a change
+   * on another node can make them placeable.
    */
   private final Map<TaskGroup, Map<TaskId, Held>> held = new LinkedHashMap<>();
 

@@ -363,8 +363,8 @@ final class ClusterModel {
   }
 
   /**
-   * Cancels the reservation of node capacity that the last call of {@link #take} made. The
-   * reservation must not have been given to a task with {@link #settle}.
+   * Releases the node capacity that the last call of {@link #take} reserved. This method must not
+   * be called after {@link #settle} has assigned that capacity to a task.
    */
   void giveUp(TaskGroup group, int slot) {
     nodes.release(slot, group, chosen);

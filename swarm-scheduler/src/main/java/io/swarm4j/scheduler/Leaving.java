@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the running tasks that will stop once the tasks being scheduled have taken over from them.
- * The scheduler ignores these tasks when it spreads a service, so that the distribution is even
- * after the takeover.
+ * Finds the running tasks that are about to be replaced by the tasks that are being scheduled. The
+ * scheduler ignores the old tasks when it spreads a service over the nodes, so that the
+ * distribution is even after they have stopped.
  */
 final class Leaving {
   /**

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Groups all nodes by their number of tasks, which is called their level. Each level has a bit set
- * of node positions.
+ * of its nodes, indexed by a node's position in the tie-breaking order.
  *
- * <p>Iterating over the levels in ascending order, and over each set by position, visits the nodes
- * in the order that the spread strategy prefers. Few levels are in use at a time, because n
- * different levels require about n²/2 tasks.
+ * <p>The spread strategy prefers nodes with fewer tasks. Iterating over the levels in ascending
+ * order, and over the bits of each level, therefore visits the best nodes first. Few levels are in
+ * use at a time, because n nodes with different task counts have at least about n²/2 tasks in
+ * total.
  */
 final class Levels {
   private final List<long[]> spare = new ArrayList<>();

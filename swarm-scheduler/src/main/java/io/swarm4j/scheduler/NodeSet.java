@@ -72,8 +72,9 @@ final class NodeSet {
     int users;
 
     /**
-     * Whether the set contained fewer than half of the nodes when it was last used. If so, the
-     * scheduler saves time by restricting its candidate nodes to this set first.
+     * Whether this set contained fewer than half of all nodes when it was last used. If so, the
+     * scheduler discards the nodes outside this set before it evaluates the others, which saves
+     * time.
      */
     boolean isScarce;
 

@@ -83,8 +83,9 @@ final class NodeTable {
   final ImageCensus images = new ImageCensus();
 
   /**
-   * A counter that increases whenever the tie-breaking order of the nodes is recomputed. All bit
-   * sets of nodes are indexed by position in that order, and so become invalid.
+   * A counter that increases whenever the nodes are shuffled into a new order for breaking ties.
+   * Bit sets of nodes use a node's position in that order as the bit index. A bit set is therefore
+   * invalid once this counter has changed.
    */
   long deal;
 

@@ -20,8 +20,8 @@ final class Objections {
   private int nodes;
 
   /**
-   * Among the nodes that were rejected for this list of reasons, the node with the alphabetically
-   * first host name.
+   * One of the nodes that were rejected for exactly these reasons. It is the node whose host name
+   * sorts first.
    */
   private @Nullable Node first;
 

@@ -95,8 +95,9 @@ public final class PlacementEngine {
   }
 
   /**
-   * Retries the rejected tasks whose rules depend on tasks that were placed after them. Returns
-   * whether any task was retried.
+   * Tries again to place the tasks for which no node was found. A task is retried only if its
+   * placement rules refer to other tasks, and such tasks have been placed since it was rejected.
+   * Returns whether any task was retried.
    */
   private boolean retry(
       List<Task> tasks,

@@ -23,9 +23,11 @@ final class Refusals {
   }
 
   /**
-   * Adds {@code by}, which is 1 or -1, to the number of nodes that the filter {@code check} has
-   * rejected. Does nothing if {@code check} says that the node passed all filters or does not
-   * exist.
+   * Changes the number of nodes that a scheduling filter has rejected.
+   *
+   * @param check the index of the filter. A negative value means that the node passed all filters
+   *     or does not exist, and is ignored
+   * @param by 1 or -1
    */
   void count(int check, int by) {
     if (check >= 0) {

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceUsage {
   /**
-   * The density threshold for the bit set of the service's nodes. The bit set is maintained in
-   * addition to the task counts once the service runs on at least 1/{@code DENSE} of all nodes.
+   * Determines when a bit set of the nodes that run the service is maintained in addition to the
+   * task counts. The bit set is created once the service runs on at least one in {@code DENSE}
+   * nodes.
    */
   private static final int DENSE = 64;
 

@@ -32,8 +32,8 @@ final class TaskIndex {
   }
 
   /**
-   * Sets the integer that encodes a task's scheduling state and node. A code of 0 removes the
-   * task's entry.
+   * Stores a task's scheduling state and node, which {@link SchedulingState} has packed into {@code
+   * code}. A code of 0 removes the task from this index.
    */
   void set(TaskId id, int code) {
     int mask = ids.length - 1;

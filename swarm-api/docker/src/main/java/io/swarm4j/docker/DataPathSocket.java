@@ -43,7 +43,8 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private boolean closed;
 
   /**
-   * Opens the sockets, and blocks until the node's addresses have been passed to the data plane.
+   * Opens the UDP sockets with which this node probes the network path to other nodes. Blocks until
+   * the node's local and advertised addresses have been passed to {@code plane}.
    */
   static DataPathSocket open(
       Ip address, KernelPlane plane, Runnable enter, Time time, String name) {
@@ -165,8 +166,9 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   }
 
   /**
-   * Returns the host's address that corresponds to an advertised address. Behind NAT, the previous
-   * choice is kept for as long as the host still has that address.
+   * Returns the host's own address that corresponds to the address that the node advertises. The
+   * two differ if the host is behind NAT. In that case, the local address that was chosen earlier
+   * for this advertised address is kept while the host still has it.
    */
   private Ip behind(Ip address) {
     if (has(address)) {

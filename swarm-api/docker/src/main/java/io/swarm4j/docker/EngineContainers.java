@@ -183,10 +183,10 @@ final class EngineContainers {
   }
 
   /**
-   * Returns the content of the container's {@code resolv.conf}, or null if the node does not
-   * provide the file. It is not provided if the spec mounts its own file, or if files cannot be
-   * passed to the engine. In the second case, the file that the engine generates uses the same
-   * servers.
+   * Returns the content of the container's {@code resolv.conf}, or null if this node does not
+   * generate the file. The node does not generate it if the spec mounts its own file, or if the
+   * node cannot pass files to the container engine. In the second case, the engine generates a file
+   * that uses the DNS servers that this node would have listed.
    */
   private @Nullable String resolver(TaskContext task, Attachments networks) {
     ContainerSpec spec = task.service().task().container();

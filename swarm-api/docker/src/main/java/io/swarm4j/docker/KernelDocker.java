@@ -107,8 +107,9 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   /**
-   * Sets the socket that tasks get when they mount the engine's socket, as {@link
-   * DockerRuntime.Builder#swarmSocket} does. Call this method before the node starts.
+   * Sets a socket that replaces the Docker Engine's socket in tasks that mount it. Unlike the
+   * engine's socket, the replacement serves the swarm API. Call this method before the node starts.
+   * See {@link DockerRuntime.Builder#swarmSocket}.
    */
   public KernelDocker swarmSocket(@Nullable SwarmSocket inItsPlace) {
     return options(containers -> containers.swarmSocket(inItsPlace));

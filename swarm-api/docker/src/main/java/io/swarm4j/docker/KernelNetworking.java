@@ -93,8 +93,8 @@ final class KernelNetworking implements ContainerNetworking {
                 name,
                 attachment.address(),
                 ipv6,
-                // No aliases are set, because the engine would resolve them to this one task
-                // instead of the service.
+                // Pass no DNS aliases. The Docker Engine would resolve an alias to this one task
+                // instead of to the whole service.
                 List.of(),
                 KernelPlane.linkAddress(attachment.address())));
         nameservers.add(overlay.address().toString());
@@ -293,7 +293,8 @@ final class KernelNetworking implements ContainerNetworking {
 
   private void removeUnused() {
     used.values().forEach(unused::removeAll);
-    // A network that cannot be removed is retried when the next task is attached or detached.
+    // Remove the unused networks from the engine. If a removal fails, it is retried the next time
+    // that a task is attached or detached.
     if (unused.removeIf(networks::remove)) {
       Callbacks.thenAccept(node, KernelNode::restoreBridges);
     }

@@ -89,7 +89,10 @@ final class TaskFiles {
     }
   }
 
-  /** Returns whether files can be passed to the engine without being written to disk. */
+  /**
+   * Returns whether this node can pass files such as secrets to the container engine without
+   * writing them to disk. This requires a local engine and a directory in shared memory.
+   */
   boolean isPossible() {
     return MemoryFolder.isPossible(engine);
   }

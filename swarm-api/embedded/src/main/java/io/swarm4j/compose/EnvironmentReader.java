@@ -14,9 +14,9 @@ final class EnvironmentReader {
   static final String FILES = "env_file";
 
   /**
-   * A synthetic key under which {@link YamlMerge} keeps the {@code environment} and {@code
-   * env_file} of earlier compose files when it merges several files. The line break prevents a
-   * clash with a user's key.
+   * An internal key that {@link YamlMerge} adds to a service when it merges several compose files.
+   * Its value holds the {@code environment} and {@code env_file} of the earlier files. The key
+   * contains a line break, so that it cannot clash with a user's key.
    */
   static final String BELOW = "x-\nbelow";
 

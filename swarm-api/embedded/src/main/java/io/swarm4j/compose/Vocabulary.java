@@ -43,8 +43,9 @@ final class Vocabulary {
   }
 
   /**
-   * Declares an unsupported key that other tools write by default and whose omission is harmless.
-   * The key is ignored silently, but is an error in strict mode.
+   * Declares a compose file key that is not supported but can be ignored without harm. Other tools
+   * write such keys by default. The key is therefore ignored silently, except in strict mode, where
+   * it is an error.
    */
   Vocabulary skip(String key, String remedy) {
     harmless.add(key);

@@ -80,7 +80,8 @@ public final class Host implements AutoCloseable {
   private final Map<ScopeId, Host> tenants = new ConcurrentHashMap<>();
 
   /**
-   * The size of {@link #tenants} at which the cached backends of removed scopes are next evicted.
+   * The size of the cache {@link #tenants} that triggers its next cleanup. The cleanup evicts the
+   * entries of tenants that have been removed.
    */
   private volatile int sweepAt;
 

@@ -70,9 +70,9 @@ public interface NodeAccess {
   }
 
   /**
-   * Returns a fault for each health probe of the container that no node could execute. If this
-   * process cannot query all nodes, the list is empty and an unsupported probe is detected when the
-   * task starts.
+   * Returns a validation error for each health probe of the container that no node is able to run.
+   * The list is empty if this process cannot query all nodes. An unsupported probe is then detected
+   * only when the task starts.
    */
   default List<Fault> unanswerable(State state, ContainerSpec spec) {
     return List.of();

@@ -114,9 +114,9 @@ public final class OwnedFolders {
   }
 
   /**
-   * Returns an identifier of this process's PID namespace and root file system. A container that
-   * shares the directory has different process ids and paths, so its ownership records must be
-   * ignored.
+   * Returns an identifier of this process's PID namespace and root file system. A directory such as
+   * {@code /dev/shm} may be shared with a container, in which process ids and paths have a
+   * different meaning. Ownership records with a different identifier must therefore be ignored.
    */
   private static String surroundings() throws IOException {
     Path processes = Path.of("/proc/self/ns/pid");

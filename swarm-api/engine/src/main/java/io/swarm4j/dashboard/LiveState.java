@@ -98,8 +98,8 @@ final class LiveState implements ChangeFeed.Listener {
     for (Change change : changes) {
       add(list, change, commit.after());
       if (change.latest() instanceof Task next && next.takeover() != null) {
-        // Resend the task that is being replaced, because its JSON shows where the slot is moving,
-        // or why the slot cannot move.
+        // This new task replaces a running task, so send the old task to the browser again. The old
+        // task's JSON shows to which node the replica is moving, or why it cannot move.
         commit.after().tasksIn(next.serviceId(), next.slot()).stream()
             .filter(task -> task.isDesiredAlive() && !task.id().equals(next.id()))
             .forEach(task -> add(list, new Change(null, task), commit.after()));

@@ -36,8 +36,10 @@ abstract class StatePieces<T> implements Iterator<T> {
   }
 
   /**
-   * Serializes the next part of the swarm's snapshot, which consumes a batch of the remaining
-   * {@link #tasks}.
+   * Serializes and returns the next piece of the swarm's state. An implementation must take a batch
+   * of tasks from the iterator {@link #tasks}.
+   *
+   * @param first whether this is the first piece, which also contains all nodes and services
    */
   abstract T piece(boolean first);
 }

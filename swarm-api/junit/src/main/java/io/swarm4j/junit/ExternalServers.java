@@ -21,10 +21,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 /**
- * Replaces services by tasks that forward to the servers of {@link SwarmSetup#externalServers}.
+ * Lets a test use a server outside the swarm in place of a service of its stack, as configured by
+ * {@link SwarmSetup#externalServers}. The service runs a task that forwards each connection to that
+ * server.
  *
- * <p>The forwarder is an ordinary task, so names, published ports and network faults work as for
- * any other service.
+ * <p>The forwarder is an ordinary task, so service names, published ports and injected network
+ * faults work as for any other service.
  */
 final class ExternalServers {
   private static final int CONNECT_MILLIS = 10_000;

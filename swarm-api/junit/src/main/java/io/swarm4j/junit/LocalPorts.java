@@ -76,8 +76,8 @@ final class LocalPorts implements AutoCloseable {
                 List.of()));
       }
     }
-    // Maps each fixed port number to one free number, so that TCP and UDP ports with the same
-    // number keep a common number.
+    // Remembers the free port that replaces each published port of the stack file. A TCP and a UDP
+    // port with the same number thus get the same replacement.
     Map<Integer, Integer> moved = new TreeMap<>();
     ports.replaceAll(
         port -> {

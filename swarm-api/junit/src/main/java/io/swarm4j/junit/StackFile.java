@@ -109,9 +109,12 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
   }
 
   /**
-   * Adapts a stack for use in a test. If the file specifies no restart policy, tasks that a fault
-   * has killed are still replaced. In a real swarm, each service also gets the test label, so that
-   * its error messages hide only secrets.
+   * Adapts a stack for use in a test. Tasks that an injected fault has killed are replaced, even if
+   * the compose file specifies no restart policy.
+   *
+   * <p>Unless the swarm is simulated, each service also gets the label {@code io.swarm4j.test}.
+   * Error messages about such a service show the values of its spec that are normally hidden,
+   * except for secrets.
    */
   private static Stack forTest(Stack stack, SwarmTest.Kind kind) {
     List<ServiceSpec> services = new ArrayList<>(stack.services());

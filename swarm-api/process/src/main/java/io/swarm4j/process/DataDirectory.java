@@ -31,11 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data folder of a process runtime, which is locked so that only one runtime can use it.
+ * The data folder of a runtime that runs tasks as processes. The folder is locked, so that only one
+ * runtime can use it.
  *
- * <p>The folder's path also determines the runtime's folder in shared memory and the marker that
- * identifies its processes. A restarted runtime can therefore find what a crash has left behind.
- * The methods block on file I/O.
+ * <p>The runtime marks its processes and names its folder in shared memory with a hash of the data
+ * folder's path. After a crash, a restarted runtime can therefore find the leftover processes and
+ * files. The methods block on file I/O.
  */
 final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);

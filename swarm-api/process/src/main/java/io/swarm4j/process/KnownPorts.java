@@ -111,7 +111,12 @@ final class KnownPorts {
     return given;
   }
 
-  /** Returns the port on which the task has to listen for each of its declared ports. */
+  /**
+   * Maps each port that the task declares to the port on which its program must listen.
+   *
+   * @param mapped whether the program translates its ports itself, as a Java program with the Java
+   *     agent does. Each port then maps to itself
+   */
   Map<Integer, Integer> toListenOn(boolean mapped) {
     Map<Integer, Integer> ports = new LinkedHashMap<>();
     own.stream()

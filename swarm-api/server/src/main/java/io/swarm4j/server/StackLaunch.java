@@ -64,8 +64,8 @@ public record StackLaunch(
       }
       for (PortSpec port : service.endpoint().ports()) {
         Set<String> hosts =
-            // Uses a set to list localhost only once, because on macOS localhost is also the
-            // address of every node.
+            // Collect localhost and the addresses of all nodes. A set is used because on macOS
+            // every node's address is localhost too, which should be printed only once.
             new LinkedHashSet<>(List.of(LOCALHOST));
         hosts.addAll(swarm.nodeAddresses().values());
         hosts.removeIf(

@@ -132,8 +132,8 @@ final class UpCommand implements Callable<Integer> {
                   : NodeSocket.serve(
                       engine, node, seat, metrics, runtime.engine(JvmImages.NONE), forTasks, out);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
-        // Checks for a shutdown request before deploying, because the request may have arrived
-        // before the node existed.
+        // Do not deploy the stack if the user has already requested a shutdown. The request may
+        // have arrived during startup, when there was no node to close yet.
         if (stack != null && !signal.isAsked()) {
           StackLaunch launch =
               new StackLaunch(node.swarm(), out, TIMEOUT, UnaryOperator.identity());

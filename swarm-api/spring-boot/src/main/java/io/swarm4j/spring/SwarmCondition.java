@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 record SwarmCondition(boolean up, Map<String, Object> details) {
 
   /**
-   * Determines the health of a swarm. If the cluster member reports {@code troubles}, the swarm is
-   * down and its state is not read.
+   * Determines the health of a swarm. If {@code troubles} is not empty, the swarm is reported as
+   * down without reading its state.
+   *
+   * @param troubles the problems that the local node reports about forming the cluster
    */
   static SwarmCondition of(Swarm swarm, List<String> troubles) {
     if (!troubles.isEmpty()) {

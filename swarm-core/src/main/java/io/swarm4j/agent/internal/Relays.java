@@ -48,8 +48,9 @@ public interface Relays {
   void hasDisk(TaskId task, Consumer<Boolean> eraseAtEnd);
 
   /**
-   * Records that code in this JVM has resolved the direct address of a peer. Unless that code also
-   * requests relays, its traffic bypasses them, so injected network faults do not affect it.
+   * Records that a task's Java code has resolved a host name to the address of another task,
+   * service or node. The code may now connect to that address directly, without requesting a fault
+   * injection relay. Injected network faults would not affect such a connection.
    */
   void resolved(TaskId task);
 

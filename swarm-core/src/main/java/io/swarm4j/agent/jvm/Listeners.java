@@ -34,8 +34,9 @@ final class Listeners {
   private Consumer<Integer> onPort = port -> {};
 
   /**
-   * The sockets that are kept open during a simulated power failure, or null if there is no such
-   * failure. Closing them would make the operating system notify the clients.
+   * The task's sockets during a simulated power failure, or null if none is being simulated. A
+   * machine without power sends nothing to its clients. The sockets are therefore kept open,
+   * because the operating system would notify the clients of a close.
    */
   private volatile @Nullable Belongings silence;
 

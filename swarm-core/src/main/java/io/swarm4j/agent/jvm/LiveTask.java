@@ -487,7 +487,8 @@ final class LiveTask implements JvmTask {
           lock.wait();
         }
         if (isMain) {
-          // Clear an interrupt that the stop request sent before this method was entered.
+          // A stop request also interrupts the main thread. Clear that interrupt, in case it was
+          // sent before this method was called.
           Thread.interrupted();
         }
       } catch (InterruptedException interrupted) {

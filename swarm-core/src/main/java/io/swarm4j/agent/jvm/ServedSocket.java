@@ -30,9 +30,10 @@ final class ServedSocket extends Socket {
   }
 
   /**
-   * Makes the connection unusable for the task, without notifying the peer.
+   * Simulates a power failure on this connection. The task can no longer use the socket, but the
+   * socket stays open, so the peer notices nothing.
    *
-   * @return a handle that really closes the connection, which the peer then notices
+   * @return a handle that closes the socket, which the peer then notices
    */
   AutoCloseable silence() {
     silent = true;

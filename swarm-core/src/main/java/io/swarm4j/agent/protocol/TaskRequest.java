@@ -46,9 +46,10 @@ public sealed interface TaskRequest {
   record Signal(TaskId task, String name) implements TaskRequest {}
 
   /**
-   * Requests a TCP connection to one of the task's ports. The node sends {@link FromTask.Connected}
-   * once the task has accepted the connection. The task's data arrives as {@link FromTask.Output},
-   * and an empty piece marks its end.
+   * Asks a node to open a TCP connection to a port of one of its tasks. The node replies with
+   * {@link FromTask.Connected} once the task has accepted the connection. It then forwards the
+   * task's data in {@link FromTask.Output} messages, and marks the end of the data with an empty
+   * chunk.
    *
    * @param drain how long the open connection may delay stopping the task
    */

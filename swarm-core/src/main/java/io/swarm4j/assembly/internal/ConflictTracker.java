@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is confined to the leader's loop.
  */
 final class ConflictTracker {
-  // The names of the shared areas start with a slash, which a scope name cannot contain.
+  // Changes are tracked under the name of their tenant's scope, or under one of these keys for data
+  // that all scopes share. The keys start with a slash, which no scope name contains.
   private static final String NODES_AND_SETTINGS = "/swarm";
   private static final String PORTS_AND_SUBNETS = "/addresses";
   private static final String DELETED_SCOPES = "/scopes";
@@ -59,8 +60,8 @@ final class ConflictTracker {
   private long groupsUnknownUntil = Long.MAX_VALUE;
 
   /**
-   * The revision at which this tracker was last reset. A part of the state without a recorded
-   * change is assumed to have changed at this revision.
+   * The revision at which this tracker was last reset. Earlier changes are unknown, so any data
+   * without a recorded change is assumed to have last changed at this revision.
    */
   private long unknownUntil = Long.MAX_VALUE;
 

@@ -94,8 +94,8 @@ final class ForwardedWrites implements Reconciler {
     }
     List<Premise> premises = request.premises();
     if (refused.contains(request.number())
-        // Refuses a write that is older than the retained receipts (the stored records of applied
-        // requests), because it may have been applied already.
+        // Applied writes are remembered for a limited time, to detect duplicates. Refuse a write
+        // that is too old for this check, because it may have been applied already.
         || RequestReceipts.horizon(tx) > request.base()
         || !writesWhatItRead(tx, request)
         || !ValidatedRead.hold(request.reads(), (StoreTransaction) tx)

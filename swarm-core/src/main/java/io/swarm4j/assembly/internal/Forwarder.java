@@ -58,9 +58,9 @@ public final class Forwarder implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   /**
-   * The maximum number of recorded reads that a follower sends to the leader for validation. A
-   * request with more reads first catches up with the leader (passes the read barrier) instead of
-   * sending them all.
+   * The maximum number of reads that a follower sends along with a write, so that the leader can
+   * check that they were not stale. If a request has made more reads, the follower first catches up
+   * with the leader and then runs the request again.
    */
   private static final int MAX_READS = 10_000;
 
@@ -343,10 +343,12 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Completes a request that wrote nothing, once it is certain that the request has read a
-     * current state. Runs {@code answer} immediately if the request has already passed the read
-     * barrier, which establishes that. Otherwise waits for the barrier and then runs {@code
-     * afterBarrier}.
+     * Completes a request that wrote nothing, once this manager's state is known to be up to date.
+     * Such a request has no commit to confirm it, so it needs a read barrier to rule out a stale
+     * result.
+     *
+     * <p>If the request has already passed a barrier, {@code answer} runs immediately. Otherwise
+     * this method requests a barrier, and {@code afterBarrier} runs when it has been passed.
      */
     private void confirmRead(Runnable answer, Runnable afterBarrier) {
       if (current) {
@@ -393,9 +395,10 @@ public final class Forwarder implements AutoCloseable {
               whenAt(outcome.newest(), this::run, () -> fail(lagging()));
             } else {
               open.remove(this);
-              // Completes the result as a fallback, for a replica that lags or that receives the
-              // write as part of a snapshot. Usually the commit listener has completed the result
-              // first.
+              // The leader has committed the write. Usually the commit listener completes the
+              // caller's future when the write reaches the local replica. Complete the future here
+              // as a fallback, in case the replica lags or receives the write as part of a
+              // snapshot.
               Runnable answer = () -> result.complete(committedAt(value, write, revision));
               whenAt(revision, answer, answer);
             }
@@ -538,8 +541,9 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Returns the value that a request returned, in the form in which the given commit stored it.
-   * Later changes to the stored object are not included.
+   * Returns the result of a request, updated to match the commit of the request. If {@code value}
+   * is a stored object such as a service, the object is read from the state directly after {@code
+   * commit}. Later changes to the object are not included.
    */
   @SuppressWarnings("unchecked") // An id always refers to objects of one type.
   private static <T> T asStored(T value, Write write, Commit commit) {

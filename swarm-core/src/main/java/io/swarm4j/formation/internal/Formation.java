@@ -52,9 +52,9 @@ public final class Formation {
   private static final Duration MAX_REST = Duration.ofSeconds(3);
 
   /**
-   * The number of responses from each member that must show that a swarm cannot finish forming,
-   * before that swarm is discarded. A single round of polling is not enough, because its responses
-   * are from different moments.
+   * How many times each member must confirm that a swarm cannot finish forming, before this member
+   * discards the swarm. One round of polling is not enough, because the members respond at
+   * different moments and their responses may be inconsistent.
    */
   private static final int CONFIRMATIONS = 8;
 
@@ -84,8 +84,8 @@ public final class Formation {
   private boolean resting;
 
   /**
-   * Whether all addresses must be polled once more, even if this member already belongs to a
-   * working swarm.
+   * Whether this member must poll the addresses of all members once more. A member of a working
+   * swarm polls only while this flag is set, for example to detect a second swarm.
    */
   private boolean curious = true;
 

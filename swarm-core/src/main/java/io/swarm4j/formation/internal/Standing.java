@@ -36,7 +36,10 @@ public record Standing(
     FORMED
   }
 
-  /** The state of a member's manager with respect to leader election. */
+  /**
+   * Whether the reporting node runs its manager, and if so, which role that manager has in leader
+   * election.
+   */
   public enum Activity {
     STOPPED,
     LEADERLESS,

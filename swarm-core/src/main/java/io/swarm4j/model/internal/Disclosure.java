@@ -62,7 +62,8 @@ public final class Disclosure {
           "JobSchedule.zone",
           "JobPolicy.required",
           "JobRun.message",
-          // Explanations of scheduling decisions are built from these types.
+          // The following types may be shown, because explanations of scheduling decisions quote
+          // them.
           "Constraint",
           "SpreadPreference",
           "Platform",

@@ -86,9 +86,12 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
   }
 
   /**
-   * Returns how long the leader waits before it assumes that a task with a {@code Fence} policy has
-   * stopped on a silent node. This is the time until the node is marked as down, plus the policy's
-   * duration, the stop grace period, and one heartbeat period for the forced kill.
+   * Returns how long the leader waits before it assumes that a task has stopped on a node that no
+   * longer responds. This applies to tasks with a {@code Fence} policy, which their node stops
+   * after it has lost contact with the leader.
+   *
+   * <p>The result is the sum of the time until the node is marked as down, the policy's duration
+   * {@code after}, the task's stop grace period, and one heartbeat period for the forced kill.
    */
   @Override
   public Duration fence(Duration after, Duration ownGrace) {

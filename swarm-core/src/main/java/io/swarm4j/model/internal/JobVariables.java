@@ -62,8 +62,8 @@ public final class JobVariables {
   }
 
   /**
-   * Escapes the template syntax in a value. The arguments of a call are data, and must not be able
-   * to read the job's secrets through a placeholder.
+   * Escapes the template syntax in the value of a job parameter. Otherwise the user who starts a
+   * run could pass a placeholder that expands to one of the job's secrets.
    */
   private static String noTemplate(String value) {
     return value.contains("{{") ? value.replace("{", "{{\"{\"}}") : value;

@@ -82,8 +82,11 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
   Duration isolationLimit(Duration after);
 
   /**
-   * Returns how long after its last acknowledged heartbeat a node keeps running a task that has the
-   * policy {@code Fence(after)}.
+   * Returns how long a node keeps running a task after the leader last acknowledged the node's
+   * heartbeat. This applies to tasks with the disconnect policy {@code Fence}, which a node must
+   * stop when it loses contact with the leader.
+   *
+   * @param after the duration of the task's {@code Fence} policy
    */
   Duration lease(Duration after);
 

@@ -64,10 +64,10 @@ final class Linearizability {
   private record Position(Register state, BitSet early) {}
 
   /**
-   * A candidate state of the linearizability search. It consists of a possible state of the
-   * register, and the calls with an unknown outcome that were needed to reach that state.
+   * One state of the search for a valid sequential order of the calls. It consists of a possible
+   * value of the register, and an assumption about the calls whose outcome is unknown.
    *
-   * @param used the calls with an unknown outcome that have taken effect
+   * @param used the calls with an unknown outcome that are assumed to have taken effect
    */
   private record Configuration(Position position, BitSet used) {}
 

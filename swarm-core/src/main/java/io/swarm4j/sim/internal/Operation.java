@@ -31,7 +31,10 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
     /** The register under test consists of two records that a transaction writes together. */
     TRANSACTION(Type.PUT, Type.INCREMENT, Type.SET, Type.REMOVE),
     SERVICE(Type.PUT, Type.CREATE, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET, Type.REMOVE),
-    /** The register under test is a label of a node. Its value is 0 until it is first written. */
+    /**
+     * The value that the linearizability test reads and writes is a label of a node. The value is 0
+     * until it is first written.
+     */
     NODE(Type.SET, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET),
     /** The register under test consists of two services that a stack deployment writes together. */
     STACK(Type.PUT, Type.PUT, Type.PUT, Type.SET, Type.SET, Type.REMOVE),

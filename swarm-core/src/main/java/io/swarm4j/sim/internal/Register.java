@@ -83,8 +83,8 @@ record Register(int value, long version, boolean writtenSince) {
       // acceptable, because the name of a removed scope stays in use for a while.
       case CREATE -> value != ABSENT || call.kind() == Kind.SCOPE;
       case SET, INCREMENT, REMOVE -> value == ABSENT;
-      // May be rejected for any object other than a record, because the orchestrator itself writes
-      // such objects and can change their version at any time.
+      // The swarm may always reject a compare-and-set on an object other than a user's record. The
+      // orchestrator also writes such objects, so their version can change at any time.
       case COMPARE_AND_SET ->
           call.kind() != Kind.RECORD || writtenSince || call.seen().version() != version;
     };

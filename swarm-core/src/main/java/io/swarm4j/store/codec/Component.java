@@ -34,7 +34,10 @@ abstract class Component {
    */
   abstract boolean write(EncodeBuffer out, Object owner) throws Throwable;
 
-  /** Reads a component that is present in the input. */
+  /**
+   * Decodes the value of this record component from the input. This method is used only if the
+   * writer has encoded the component, and {@link #absent} otherwise.
+   */
   abstract @Nullable Object read(Input in);
 
   /**

@@ -5,8 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A completed batch of commits in the change history. The batch is encoded compactly (packed) by
- * the first thread that needs the encoded form. This class is thread-safe.
+ * A batch of commits in the change history that accepts no further commits. The batch is packed
+ * into a compact encoding lazily, by the first thread that needs that encoding. This class is
+ * thread-safe.
  */
 final class FullBatch {
   private final int weight;

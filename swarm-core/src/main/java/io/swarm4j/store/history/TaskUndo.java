@@ -30,8 +30,9 @@ sealed interface TaskUndo {
   int length();
 
   /**
-   * Reads the undo data of one task from the buffer {@code own}, and restores that task's previous
-   * value in {@code objects}.
+   * Undoes this change for one task, by restoring the task's previous value in {@code objects}.
+   *
+   * @param own the buffer from which the task's id and other task-specific data are read
    */
   void takeBack(ByteBuffer own, GoingBack objects);
 

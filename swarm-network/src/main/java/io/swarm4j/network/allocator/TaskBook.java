@@ -39,7 +39,11 @@ final class TaskBook {
   private final AllocatorOptions options;
   private final Ids ids;
 
-  /** The tasks that were given addresses in the previous iteration of the leader's control loop. */
+  /**
+   * The tasks that were given addresses since the last call of {@link #startTurn}. That method
+   * releases the addresses of those that terminated within the same transaction, because no change
+   * event reports them.
+   */
   private final List<Task> latest = new ArrayList<>();
 
   /**

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 public record Neighbours(List<Ip> outside, Predicate<Node> elsewhere) {
 
-  /** The instance for a machine that has no neighbors, because all nodes of its swarm run on it. */
+  /** The instance for a swarm whose nodes all run on this machine. */
   public static final Neighbours NONE = new Neighbours(List.of(), node -> false);
 
   public Neighbours {

@@ -108,11 +108,13 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * Returns a builder for a server.
+   * Returns a builder for a DNS server.
    *
    * @param name distinguishes the server's thread from the threads of other servers in this process
-   * @param discovery resolves the swarm's names
-   * @param holders the owners of all addresses, which the caller must keep up to date
+   * @param discovery resolves the names of the swarm's services and tasks
+   * @param holders maps each IP address in the swarm to the task or service that has it. The server
+   *     uses this map to identify clients and to answer reverse lookups. The caller must keep it up
+   *     to date
    * @param chance the source of the ids of upstream queries, which must be unpredictable
    */
   public static Builder builder(

@@ -99,7 +99,11 @@ public final class EndpointTable {
     return !now.equals(before == null ? List.of() : before);
   }
 
-  /** Returns whether a change of a task can affect a frontend. */
+  /**
+   * Returns whether a change of a task can affect where connections to its service are sent. This
+   * is the case if the task starts or stops accepting connections. It is also the case if a serving
+   * task changes its addresses, container status, node or spec version.
+   */
   private static boolean matters(@Nullable Task before, @Nullable Task after) {
     boolean served = before != null && ServiceFrontends.serves(before);
     boolean serves = after != null && ServiceFrontends.serves(after);

@@ -71,8 +71,9 @@ public final class AddressPool {
   private int[] links = new int[32];
 
   /**
-   * The time in epoch milliseconds at which each queued address may be reused, indexed by offset.
-   * The array stays empty if there is no cool-down.
+   * The time at which each released address may be allocated again, in epoch milliseconds. The
+   * index is the address's offset in the pool's range. The array stays empty if released addresses
+   * may be reused without a delay.
    */
   private long[] coolUntil = new long[0];
 

@@ -65,9 +65,9 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
   }
 
   /**
-   * Returns whether a task still owns its addresses. A task loses them when it terminates, or when
-   * it is told to stop before it has a node, because no agent would ever report that task's
-   * termination.
+   * Returns whether a task still owns its IP addresses. A task normally owns them until it
+   * terminates. A task that is told to stop before it is assigned to a node loses them at once,
+   * because no node would ever report its termination.
    */
   public static boolean isHolder(Task task) {
     return !task.state().isTerminal()

@@ -124,10 +124,11 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * Closes a resource after the current events have been handled. With the JDK's selector, the
-   * close is further delayed until after the next select, which releases cancelled sockets. Closing
-   * such a socket earlier would cost two more system calls, and would leave a listening port in
-   * use.
+   * Closes a resource after the event loop has handled the current events.
+   *
+   * <p>With the JDK's selector, the resource is closed only after the next select, because only a
+   * select deregisters a socket whose key was cancelled. Closing a socket that is still registered
+   * would cost two more system calls, and would leave a listening port in use.
    */
   void closeLater(Closeable closeable) {
     if (isShuttingDown()) {

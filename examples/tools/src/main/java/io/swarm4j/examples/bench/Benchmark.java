@@ -55,8 +55,8 @@ enum Benchmark {
   }
 
   /**
-   * Returns whether this benchmark runs only when it is named explicitly, because it takes long or
-   * creates more than files on this machine.
+   * Returns whether this benchmark runs only when the user names it explicitly. Such a benchmark
+   * either takes a long time, or changes this machine in other ways than by creating files.
    */
   boolean isOnRequest() {
     return this == DOCKER

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
  */
 final class FootprintBench {
   /**
-   * An image name whose registry refuses connections immediately. Both orchestrators contact the
-   * registry before they start each task.
+   * The image of the benchmark's tasks. Docker and Swarm4J both contact the image's registry before
+   * they start each task. The name therefore uses a registry address that refuses connections
+   * immediately.
    */
   private static final String IMAGE = "127.0.0.1:1/customer";
 

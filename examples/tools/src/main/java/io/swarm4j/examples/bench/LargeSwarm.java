@@ -38,8 +38,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Builds the state of a swarm with many published services, and commits that each remove one
- * endpoint.
+ * Builds benchmark input that represents a swarm with many services that publish ports. It provides
+ * the swarm's state, and also creates commits in which one task of a service shuts down.
  */
 final class LargeSwarm {
   private static final int NODES = 10;

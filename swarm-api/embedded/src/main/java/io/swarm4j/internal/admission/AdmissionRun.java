@@ -72,9 +72,11 @@ public final class AdmissionRun {
   }
 
   /**
-   * Creates the context for one execution of a request.
+   * Creates the admission state for one attempt to run a request. A request runs again after the
+   * admission hooks have reviewed its changes.
    *
-   * @param ofRecords whether the hooks must also review changes to users' stored records
+   * @param ofRecords whether the hooks must also review changes to the records that users store in
+   *     the swarm
    */
   AdmissionRun(String caller, Function<Proposal, @Nullable Proposal> verdicts, boolean ofRecords) {
     this.ofRecords = ofRecords;

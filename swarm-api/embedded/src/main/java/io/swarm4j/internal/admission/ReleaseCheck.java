@@ -23,12 +23,13 @@ final class ReleaseCheck {
   private ReleaseCheck() {}
 
   /**
-   * Adds a fault to {@code check} for each invalid setting in a spec for the jobs and canary tasks
-   * that an update waits for.
+   * Validates the settings of {@code spec} that make an update wait for jobs or canary tasks. Each
+   * invalid setting is recorded in {@code check}.
    *
    * @param present the service's current spec, or null for a new service
    * @param specs looks up a service's spec by name, including specs written by the same request
-   * @param alone whether the service is written without the other services of its stack
+   * @param alone whether the request writes only this service, without the other services of its
+   *     stack
    */
   static void check(
       Check check,
@@ -46,8 +47,9 @@ final class ReleaseCheck {
               .findFirst()
               .orElse(null);
       if (job == null) {
-        // Tolerates a missing job that may still be created, because the docker CLI creates the
-        // services of a stack in any order. The service's update then waits for the job.
+        // The spec names a job that must run before each update, but that job does not exist.
+        // Accept this if the job may still be created, because the docker CLI creates the services
+        // of a stack in any order. The service's update then waits for the job.
         boolean mayCome = alone && (ReleaseLabels.isOfStack(spec) || known.contains(name));
         check.that(
             mayCome,

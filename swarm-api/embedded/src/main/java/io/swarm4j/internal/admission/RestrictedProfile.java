@@ -54,9 +54,9 @@ public record RestrictedProfile(
   }
 
   /**
-   * Reviews the start of a job run against the restricted profile. A job that was stored before the
-   * profile was enabled cannot run until its spec conforms. Jobs that the application declares in
-   * code are exempt, because they are the application's own code.
+   * Checks a job's spec against this profile's security rules when a run of the job is requested. A
+   * job that was stored before the rules were enabled thus cannot run until its spec conforms. Jobs
+   * that the application declares in code are exempt, because they are the application's own code.
    */
   private void run(Request request) {
     Service job = request.state().in(request.scope()).serviceNamed(request.name());
@@ -193,7 +193,8 @@ public record RestrictedProfile(
 
   @Override
   public Restricted withLimits(Resources usual, long most) {
-    new ResourceRequirements(usual, null, most); // The constructor rejects invalid limits.
+    // Construct an instance only to validate the limits.
+    new ResourceRequirements(usual, null, most);
     return new RestrictedProfile(
         inDefaultScope, opened, usual, most, firstPort, lastPort, isolates);
   }

@@ -56,8 +56,8 @@ final class StateCapacity {
   private static final int RECOUNT_PAUSE = 20;
 
   /**
-   * If measuring the size of the state takes less than this time, the measurement may be repeated
-   * without a pause.
+   * The time that measuring the state's size may take without being throttled. After a slower
+   * measurement, the next one is delayed in proportion to the excess time.
    */
   private static final long SHORT_COUNT_NANOS = 2_000_000;
 
@@ -94,12 +94,12 @@ final class StateCapacity {
   }
 
   /**
-   * Rejects a request's changes to one tenant's scope if they exceed the manager's remaining
-   * capacity for stored state.
+   * Rejects a request's changes to a tenant's objects if this manager lacks the memory to store
+   * them.
    *
-   * @param whole the state of all scopes, with the changes applied
-   * @param scalesDown whether the changes only scale services down, which still enlarges the state
-   *     by adding a spec to the service's history
+   * @param whole the state of all tenants, with the changes applied
+   * @param scalesDown whether the changes only scale services down. Such changes have a higher
+   *     limit. They still enlarge the state, because each adds a spec to the service's history
    */
   void requireRoom(State whole, String scope, List<Change> changes, boolean scalesDown) {
     long growth = 0;

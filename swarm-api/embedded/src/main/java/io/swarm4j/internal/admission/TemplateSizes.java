@@ -311,8 +311,10 @@ final class TemplateSizes {
   }
 
   /**
-   * Maps a path with an empty label key, such as {@code .Service.Labels.}, to the whole label map,
-   * whose size is an upper bound for any single label.
+   * Returns the path under which the size of a template field is looked up. A path that names no
+   * label key, such as {@code .Service.Labels.}, is replaced by the path of the whole label map.
+   * The size of that map is an upper bound for any single label. Other paths are returned
+   * unchanged.
    */
   private static String withoutEmptyKey(String path) {
     return path.endsWith("Labels.") ? Group.LABELS : path;

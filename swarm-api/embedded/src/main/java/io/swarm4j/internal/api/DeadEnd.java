@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadEnd {
   /**
-   * How long the wait continues after one service has failed permanently, so that the problems of
-   * other services can be reported too.
+   * How long to keep waiting for a stack after one of its services has failed permanently. The
+   * delay allows the problems of its other services to be reported too.
    */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -75,10 +75,12 @@ final class DeadEnd {
   }
 
   /**
-   * Returns whether further waiting for the stack is pointless, and starts or resets the grace
-   * periods.
+   * Returns whether the stack can no longer converge, so that the caller can stop waiting for it. A
+   * permanent failure or a crash loop counts only after it has lasted for a grace period. Each call
+   * starts or resets the timers of these grace periods.
    *
-   * @param outcomes returns the outcome of each service, or null if the service has no outcome yet
+   * @param outcomes returns the result of waiting for a service, or null if that service is still
+   *     pending
    */
   boolean isReached(
       View known, Function<ServiceId, @Nullable Convergence> outcomes, MonotonicTime now) {
@@ -156,8 +158,8 @@ final class DeadEnd {
   }
 
   /**
-   * Returns the service's tasks that have failed during this wait, excluding tasks that were
-   * killed, for example by fault injection.
+   * Returns the tasks of the service's current spec that have failed since the caller began to wait
+   * for the stack. Tasks that were killed, for example by fault injection, are excluded.
    */
   private List<Task> failures(View view, Service service) {
     return view.tasksOf(service.id()).stream()

@@ -131,7 +131,7 @@ public record NetworksApi(Host host) implements Networks {
     for (Service service : state.services()) {
       if (uses(state, service, network)) {
         if (!service.isRemoved()) {
-          // Does not wait, because a service that has not been removed uses the network.
+          // A service that still exists uses the network, so waiting would not free the network.
           return false;
         }
         waits |= !state.tasksOf(service.id()).isEmpty();
@@ -236,8 +236,9 @@ public record NetworksApi(Host host) implements Networks {
   }
 
   /**
-   * Returns the address allocations that the caller may see. The operator sees all scopes, because
-   * tenants also hold addresses in the operator's ingress network.
+   * Returns the address allocations that the caller may see. A tenant sees only its own
+   * allocations. Any other caller sees those of all tenants too, because tenants also hold
+   * addresses in the shared ingress network.
    */
   private Holdings holdings() {
     return Holdings.of((host.isTenant() ? host : host.whole()).view());

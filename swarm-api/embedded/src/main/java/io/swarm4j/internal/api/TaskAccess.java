@@ -58,7 +58,7 @@ public final class TaskAccess implements AutoCloseable {
     this.loop = time.newLoop("swarm-" + name + "-streams");
     this.work =
         time instanceof VirtualTime
-            ? null // No I/O threads are needed under virtual time, where nothing blocks.
+            ? null // Create no I/O threads in a simulation, where nothing blocks.
             : new BlockingWork(time, "swarm-" + name + "-io", loop);
     this.threads = work == null ? loop : work;
     this.results = new CallbackExecutor(time, "swarm-" + name + "-results", loop);

@@ -227,8 +227,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
     // If the application declares singletons, shards or jobs in code, start the agents only after
-    // all nodes are registered. The leader then waits for all nodes to report before it places that
-    // work. Otherwise the first node would get all of it.
+    // all nodes are registered. The leader then waits until every node has reported before it
+    // places the declared tasks. Otherwise all of these tasks would run on the first node.
     boolean declares = options.addedRuntimes().stream().anyMatch(Workers.class::isInstance);
     List<Agent> held = new ArrayList<>();
     for (NodeOptions node : options.nodes()) {

@@ -65,9 +65,10 @@ public final class StoryPlatform implements SimulatedPlatform {
   }
 
   /**
-   * Stores an app's record and its network in one transaction, unless the maximum number of apps is
-   * reached. The maximum holds under concurrency only if the commit validates list reads, which is
-   * what this method tests.
+   * Stores an app's record and creates its network in one transaction, unless the maximum number of
+   * apps is reached. The transaction lists all apps to count them. Concurrent deployments stay
+   * within the maximum only if the commit detects that this list has changed, which is the behavior
+   * under test.
    */
   @Override
   public CompletionStage<Long> deploy(String request, String app, int release) {

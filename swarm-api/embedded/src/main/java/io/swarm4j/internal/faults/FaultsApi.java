@@ -424,8 +424,9 @@ final class FaultsApi implements Faults {
     }
 
     /**
-     * Logs and records a warning if this network fault has affected no connection. That is not an
-     * error, because a test may check that a program makes no call.
+     * Logs and records a warning if this is a network fault that has not affected any connection.
+     * This is not an error, because a test may inject a fault to verify that a program does not
+     * depend on a connection.
      */
     private void warnIfWithoutEffect() {
       if (target == Target.NETWORK && added.stream().noneMatch(Rule::wasApplied)) {

@@ -26,9 +26,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the fault injection relays that tasks and the load balancer request, and closes a task's
- * relay ports when the task exits. Thread-safe. The table of ports is accessed only on the relay
- * loop.
+ * Opens relay ports for tasks and for the load balancer, and closes a task's ports when the task
+ * exits. A relay is a local proxy that applies injected network faults to the traffic that it
+ * forwards.
+ *
+ * <p>This class is thread-safe. The table of open ports is accessed only on the thread of the
+ * {@link RelayLoop}.
  */
 final class TaskRelays implements BackendRelays {
   /**

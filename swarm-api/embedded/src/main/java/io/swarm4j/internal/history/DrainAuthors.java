@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds the name of the user who drained a node to the history entries that the drain caused. The
- * history is read backwards, so these entries are found before the drain itself and are amended
- * afterwards.
+ * Adds the name of the user who drained a node to each history entry that the drain caused. The
+ * history is read from newest to oldest, so such an entry is read before the commit that names the
+ * user. This class remembers the entry, and adds the name when that commit is reached.
  */
 public final class DrainAuthors {
   private final List<HistoryEntry> newestFirst;

@@ -162,8 +162,8 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Unregisters the data plane of a node, so that changes no longer wait for that node to apply
-   * them.
+   * Unregisters a node's data plane. Operations that wait for all nodes to apply a network change
+   * then no longer wait for this node.
    */
   public void forget(NodeOptions node) {
     nodeNetworks.forget(node.name());

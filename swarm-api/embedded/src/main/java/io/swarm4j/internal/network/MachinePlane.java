@@ -62,8 +62,12 @@ public final class MachinePlane implements AutoCloseable {
   }
 
   /**
-   * Starts the data plane on addresses that the caller has leased. See {@link MachineAddresses} for
-   * {@code held} and {@code ports}.
+   * Starts the user-space load balancer and DNS server on the IP addresses that the caller has
+   * reserved for this swarm.
+   *
+   * @param held tests whether an address belongs to this machine; see {@link MachineAddresses}
+   * @param ports the port mappings if all nodes, services and tasks share one address, or null if
+   *     each has its own addresses
    */
   void start(
       Supplier<View> views,

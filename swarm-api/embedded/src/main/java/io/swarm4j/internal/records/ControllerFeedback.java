@@ -74,8 +74,9 @@ final class ControllerFeedback {
   }
 
   /**
-   * Returns how long to pause before the next controller call. The pause is zero until the feedback
-   * loop has reached {@link #MAX_CALLS} calls.
+   * Returns how long to wait before calling the controller again. The pause slows down a controller
+   * whose own writes keep triggering further calls. It is zero until {@link #MAX_CALLS} such calls
+   * have occurred.
    */
   Duration pause() {
     return pause;

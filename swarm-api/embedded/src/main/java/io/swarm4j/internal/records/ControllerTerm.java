@@ -117,8 +117,9 @@ final class ControllerTerm {
   }
 
   /**
-   * Returns the current problem of each record whose controller call fails, is slow or is
-   * throttled, keyed by record name. May be called on any thread.
+   * Returns a description of each current problem with the user's controller, keyed by the name of
+   * the stored record that the controller was called for. A record is listed if its calls fail, are
+   * slow or are throttled. May be called on any thread.
    */
   SortedMap<String, String> problems() {
     return new TreeMap<>(problems);

@@ -250,8 +250,8 @@ final class Draft {
   }
 
   /**
-   * A private copy of the snapshot with the draft's writes applied. It is created only when a read
-   * follows a write.
+   * Lets the user's transaction function read its own uncommitted writes. This class applies those
+   * writes to a private copy of the snapshot. It is created only when a read follows a write.
    */
   private final class Preview {
     private final StoreTransaction copy =

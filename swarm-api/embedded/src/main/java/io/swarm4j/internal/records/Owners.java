@@ -129,9 +129,11 @@ public final class Owners implements Reconciler {
   }
 
   /**
-   * Removes the objects that a deleted record still owns, and queues its networks, secrets and
-   * configs for deletion. This also catches objects that were unknown to the follower that removed
-   * the record.
+   * Removes the objects that were owned by a user's record, after that record was deleted.
+   * Networks, secrets and configs are only queued for deletion.
+   *
+   * <p>The manager that deleted the record may have been a lagging follower. This method also
+   * removes the objects that the follower did not know about.
    */
   private void collect(Transaction tx, RecordId owner, Set<String> scopes) {
     if (tx.record(owner) != null || ((StoreTransaction) tx).ownedBy(owner).isEmpty()) {

@@ -93,7 +93,10 @@ public final class TransactCall {
     return new TransactCall(user, id, content, work);
   }
 
-  /** Creates a call with a random request id, which is used only for this call's own retries. */
+  /**
+   * Prepares a transaction for which the user has supplied no request id. A random id is generated,
+   * which only prevents internal retries from committing the transaction twice.
+   */
   public static TransactCall anonymous(Host user, Consumer<TransactionApi> work) {
     return new TransactCall(user, null, "", work);
   }

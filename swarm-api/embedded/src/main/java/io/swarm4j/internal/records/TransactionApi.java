@@ -86,9 +86,10 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   }
 
   /**
-   * Records the write of a record.
+   * Adds a write to this transaction that stores {@code value} in the user's record with the given
+   * name.
    *
-   * @param always whether to write the record even if its value is unchanged, which gives it a new
+   * @param always whether to store the record even if its value is unchanged, which gives it a new
    *     version
    */
   <T> Written put(RecordsApi<T> records, String name, T value, boolean always) {
@@ -310,7 +311,8 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   }
 
   /**
-   * Records a write whose step runs in a transaction that is confined to this object's scope.
+   * Adds a write to this transaction. The write is executed later, by running {@code step} with
+   * access to only this transaction's tenant scope.
    *
    * @param more the bytes to count towards the transaction's size limit in addition to {@code
    *     content}

@@ -206,8 +206,9 @@ public final class DeclaredServices implements Reconciler {
   }
 
   /**
-   * Tracks how long this leader has seen a node as down, in order to expire the singletons, shards
-   * and jobs that the node has declared.
+   * A timer for a node that this leader has seen as down. The node's application has declared
+   * singletons, shards or jobs in code. When the timer expires, the leader starts to ignore the
+   * node's declarations.
    */
   private final class Absence {
     private final Instant since;

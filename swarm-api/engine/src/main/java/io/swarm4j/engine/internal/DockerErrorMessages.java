@@ -192,7 +192,8 @@ final class DockerErrorMessages {
 
   private static String name(Fault fault) {
     if (fault.code() == Fault.Code.UNSUPPORTED) {
-      return afterColon(fault); // UNSUPPORTED means that the request tried to rename a service.
+      // This code on the name field means that the request tried to rename a service.
+      return afterColon(fault);
     } else if (fault.value().isEmpty()) {
       return "meta: name must be provided";
     }

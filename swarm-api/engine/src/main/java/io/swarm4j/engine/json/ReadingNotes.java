@@ -95,9 +95,9 @@ final class ReadingNotes {
   }
 
   /**
-   * Records the validation errors of a JSON object that could not be read. If one of its nested
-   * objects was already rejected, errors about missing values are dropped, because they only result
-   * from that rejection.
+   * Records the validation errors of a JSON object that could not be read. A nested object that was
+   * rejected is read as null, so the enclosing object may report it as missing. Errors about
+   * missing values are therefore dropped if a nested object was rejected.
    *
    * @param before the number of errors that had been recorded before the object was read
    */

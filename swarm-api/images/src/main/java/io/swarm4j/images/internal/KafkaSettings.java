@@ -69,9 +69,11 @@ final class KafkaSettings {
   private KafkaSettings() {}
 
   /**
-   * Returns the settings of a broker.
+   * Returns the settings of a Kafka broker, from its mounted configuration file and its environment
+   * variables.
    *
-   * @param root the task's folder that has each mount as a link
+   * @param root the folder that stands for the task's root directory. It contains a link to each
+   *     mount at the mount's target path
    */
   static Properties of(Map<String, String> env, Path root) throws IOException {
     Properties settings = new Properties();

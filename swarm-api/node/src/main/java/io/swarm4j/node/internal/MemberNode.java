@@ -536,7 +536,8 @@ public final class MemberNode implements AutoCloseable {
   public void start() {
     renewal.start();
     addresses.start();
-    // In-JVM tasks end with this process, so they need no saved network state.
+    // Save the network state to disk if tasks can outlive this process, so that a restarted node
+    // can keep serving them. Tasks that run inside this JVM end with the process.
     if (!(runtime instanceof JvmRuntime)) {
       resources
           .own(

@@ -48,7 +48,10 @@ final class SlotDisks {
 
   private final Path folder;
 
-  /** The sets of files that running tasks are using, oldest first. Guarded by {@code this}. */
+  /**
+   * The disks that running tasks are using, oldest first. A disk holds the writable files and
+   * anonymous volumes of one task. Guarded by {@code this}.
+   */
   private final List<Disk> used = new ArrayList<>();
 
   SlotDisks(Path folder) {

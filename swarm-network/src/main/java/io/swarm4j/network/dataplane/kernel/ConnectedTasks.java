@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the tasks on a node whose network namespaces are ready to translate virtual addresses, and
- * lets callers wait until a task is ready.
+ * Tracks which tasks on a node can already connect to services, and lets callers wait until a task
+ * can. A task can connect once its network namespace has the rules that translate the virtual IP
+ * addresses of services.
  */
 final class ConnectedTasks {
   /**

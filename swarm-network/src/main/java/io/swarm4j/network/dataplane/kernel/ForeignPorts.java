@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the data plane from taking over ports on which programs of the host already listen. Only
- * one thread may call {@link #spare}, but any thread may call {@link #held}.
+ * Prevents the swarm from opening a published port on which another program of the host already
+ * listens. The forwarding rules would otherwise take that program's traffic. Only one thread may
+ * call {@link #spare}, but any thread may call {@link #held}.
  */
 final class ForeignPorts {
   private static final Ip LOCALHOST = Ip.v4(127, 0, 0, 1);

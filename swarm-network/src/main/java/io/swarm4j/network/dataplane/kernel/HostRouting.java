@@ -59,9 +59,9 @@ final class HostRouting {
   private final NamespaceTools host;
 
   /**
-   * For each address family, the desired rules and routes together with the kernel's listing
-   * ({@link #GLANCE}) from the last check that found them in place. While both are unchanged, the
-   * full check is skipped.
+   * The input of the last successful routing check for each address family. It consists of the
+   * desired rules and routes, followed by the output of the {@link #GLANCE} commands. The full
+   * check is skipped while this text is unchanged.
    */
   private final Map<Family, String> agreed = new EnumMap<>(Family.class);
 

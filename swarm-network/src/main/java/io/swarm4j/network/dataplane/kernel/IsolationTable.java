@@ -79,8 +79,8 @@ record IsolationTable(Isolation isolation, int port) {
   }
 
   /**
-   * Returns a table that also restricts the overlay networks of {@code other}. Returns {@code
-   * other} itself if this table is empty.
+   * Returns a table that applies this table's firewall rules to the overlay networks of both this
+   * table and {@code other}. Returns {@code other} itself if this table is empty.
    */
   IsolationTable withOverlaysOf(IsolationTable other) {
     if (isEmpty()) {

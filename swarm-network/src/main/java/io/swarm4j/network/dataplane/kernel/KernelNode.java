@@ -178,8 +178,9 @@ public final class KernelNode {
 
   private void apply() {
     if (applying != null || view.revision() == 0) {
-      // Leaves the kernel configuration from before the node's restart in place, because the node
-      // has not received the swarm's state yet.
+      // Do nothing while another configuration is being applied, or before the node has received
+      // the swarm's state. In the second case, a restarted node keeps its earlier kernel
+      // configuration.
       return;
     }
     if (!dirty) {

@@ -41,11 +41,12 @@ final class KernelPlanner {
   private Map<TaskId, Outlook> outlooks = Map.of();
 
   /**
-   * The DNS setup of a container that was connected to a task's network after the container was
-   * created.
+   * The DNS setup of a container that was created first and connected to a swarm network later. The
+   * Docker Engine fixes a container's upstream DNS servers when it creates the container, so the
+   * queries of such a container may have to be redirected to this node.
    *
    * @param server the address of this node to which the Docker Engine forwards the container's DNS
-   *     queries; null if it does not forward them to this node
+   *     queries, or null if it does not forward them to this node
    */
   record Latecomer(@Nullable Ip server, EngineResolver resolver) {}
 

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redirection that leads a container's DNS queries to the node's DNS server. It is needed for a
- * container that was connected to a swarm network after its creation.
+ * A set of nftables rules that redirects a container's DNS queries to the node's DNS server. The
+ * Docker Engine fixes a container's upstream DNS servers when it creates the container. A container
+ * that is connected to a swarm network later therefore needs this redirection.
  */
 public sealed interface NameDetour permits BeforeEngine, Redirect {
 

@@ -149,8 +149,8 @@ record NatTable(
   static final String GATEWAYS = "gateways";
 
   /**
-   * The name of the set of container ports to which programs of the host connect; see {@link
-   * KernelConfig#called}.
+   * The name of the nftables set that holds the container ports to which programs of the host
+   * connect. Its elements come from {@link KernelConfig#called}.
    */
   static final String CALLED = "called";
 
@@ -188,9 +188,10 @@ record NatTable(
   private static final String LOOPBACK = "127.0.0.0/8";
 
   /**
-   * The rules that drop packets with loopback addresses from overlay bridges. The bridges route
-   * loopback addresses so that the host can connect to its own published ports, and tasks must not
-   * use this to reach programs of the host.
+   * The rules that drop packets that arrive from an overlay bridge and have a loopback source or
+   * destination address. Routing of loopback addresses is enabled on the bridges, so that the host
+   * can connect to its own published ports. Without these rules, tasks could use that routing to
+   * reach programs of the host.
    */
   private static final List<String> NO_LOOPBACK =
       List.of(

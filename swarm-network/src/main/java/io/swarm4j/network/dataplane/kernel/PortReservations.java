@@ -106,7 +106,8 @@ final class PortReservations implements AutoCloseable {
       } else {
         DatagramChannel datagrams = DatagramChannel.open(StandardProtocolFamily.INET);
         socket = datagrams;
-        // Connect the socket, so that the kernel keeps rejecting datagrams from all other senders.
+        // This socket only reserves the port and must not receive traffic. Connect it to the local
+        // discard port, so that the kernel rejects datagrams from all other senders.
         Ip peer = at.equals(ANY) ? Ip.v4(127, 0, 0, 1) : at;
         datagrams.bind(address).connect(new InetSocketAddress(peer.toInetAddress(), DISCARD_PORT));
       }

@@ -19,9 +19,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a node's kernel configuration that all services contribute. Results are cached per
- * service, so a change recomputes only the affected services, and the others keep the same objects.
- * This class is not thread-safe.
+ * Computes the part of a node's kernel configuration that comes from services, such as their
+ * virtual addresses and published ports. The result is cached for each service, so a change of the
+ * swarm's state recomputes only the affected services. The cached objects of the other services are
+ * reused. This class is not thread-safe.
  */
 final class ServiceShares {
   private final NodeId node;

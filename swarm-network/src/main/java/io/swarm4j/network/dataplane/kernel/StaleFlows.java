@@ -22,8 +22,8 @@ import java.util.function.Predicate;
  */
 final class StaleFlows {
   /**
-   * The name of the set that pairs a virtual address or published port with each endpoint that was
-   * recently removed from it.
+   * The name of the nftables set of recently removed load balancer targets. Each element consists
+   * of a service's virtual address or published port, and a task endpoint that no longer serves it.
    */
   private static final String GONE = "gone";
 

@@ -84,8 +84,9 @@ final class Steering {
   }
 
   /**
-   * Returns the nft expression that matches packets addressed to a container port that a program of
-   * the host uses, such as the Docker Engine's port proxy.
+   * Returns the nft expression that matches TCP and UDP packets whose destination is in the set
+   * {@code CALLED}. That set holds the container ports to which programs of the host connect, such
+   * as the Docker Engine's port proxy.
    */
   static String called(Family family) {
     return "meta l4proto { tcp, udp } " + family.word + " daddr . th dport @" + CALLED;

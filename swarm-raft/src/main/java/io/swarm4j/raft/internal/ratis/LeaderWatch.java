@@ -158,8 +158,8 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
 
   private static void stand(Follower self, Leader leader) {
     if (self.leader().filter(leader::equals).isEmpty()) {
-      // Does not start an election, because the leader has changed. Another follower has already
-      // started one.
+      // This manager no longer follows the stopped leader, which means that another follower has
+      // already started an election. Do not start a second one.
       return;
     }
     try {

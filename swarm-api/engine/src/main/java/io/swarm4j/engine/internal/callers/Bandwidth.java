@@ -31,8 +31,8 @@ final class Bandwidth {
   private static final Duration RETRY = Duration.ofMillis(20);
 
   /**
-   * The time after which a client that reads nothing is disconnected, if its scope has no buffer
-   * space left.
+   * How long a client may read nothing before it is disconnected. The timeout applies only while
+   * the client's tenant has used up its share of the memory for unsent responses.
    */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 

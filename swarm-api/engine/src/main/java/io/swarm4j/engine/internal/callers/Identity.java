@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 record Identity(String name, @Nullable ScopeId scope, ScopeRole role) {
 
   /**
-   * Returns the highest permission that the caller has. An administrator of the default scope is an
-   * operator.
+   * Returns the highest permission that the caller's role grants. The administrator role grants
+   * full access to the swarm ({@code OPERATOR}) if the caller belongs to no tenant.
    */
   Permission permission() {
     return switch (role) {

@@ -39,8 +39,11 @@ public final class EngineListing {
   }
 
   /**
-   * Returns the list request for the engine, without the {@code is-task} filter. A limit must be
-   * applied after filtering, so it is replaced with {@code all=1}, which a limit implies.
+   * Returns the container list request to send to the engine, without the {@code is-task} filter,
+   * which the caller applies itself.
+   *
+   * <p>The {@code limit} parameter is removed too, because it must be applied after filtering. A
+   * limit makes the engine include stopped containers, so {@code all=1} is added in its place.
    */
   private static Request withoutIsTask(Request request, long limit) {
     Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));

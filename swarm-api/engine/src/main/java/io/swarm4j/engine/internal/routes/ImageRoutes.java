@@ -118,8 +118,9 @@ public final class ImageRoutes {
   }
 
   /**
-   * Returns a prune handler that reports that nothing was deleted. Without a container engine, the
-   * node has only the containers and images that its tasks need.
+   * Returns a handler for a prune request that always reports that nothing was deleted. It serves
+   * nodes without a container engine. Such a node has nothing to prune, because it has only the
+   * containers and images that its tasks need.
    */
   private static Routes.AsyncHandler nothingPruned(String what) {
     Response report = Answers.json(Json.object().putNull(what).put("SpaceReclaimed", 0));

@@ -170,9 +170,11 @@ public final class ScopeRoutes {
   }
 
   /**
-   * Returns a mandatory query parameter, which may be empty. The scope parameter is mandatory too,
-   * so that omitting it cannot accidentally issue a certificate for the default scope, whose
-   * administrators are operators.
+   * Returns a mandatory query parameter, whose value may be empty.
+   *
+   * <p>The {@code scope} parameter is read with this method, although an empty value is valid and
+   * selects the default scope. Administrators of that scope have full access to the swarm, so a
+   * forgotten parameter must not issue a certificate for it.
    */
   private static String required(Call call, String parameter) {
     String value = call.query().get(parameter);

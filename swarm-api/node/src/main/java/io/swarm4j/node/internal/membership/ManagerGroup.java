@@ -61,9 +61,10 @@ import org.slf4j.LoggerFactory;
  * add and remove managers.
  *
  * <p>The addresses of the other managers normally come from the swarm's state, and are saved in the
- * data directory so that the manager finds its peers after a restart. The state cannot be corrected
- * without a leader. An address that a manager {@linkplain #suggest suggests} for itself therefore
- * overrides the state, but only for a limited time.
+ * data directory so that the manager finds its peers after a restart. An outdated address can
+ * prevent an election, but only a leader can correct the address in the state. A manager can
+ * therefore {@linkplain #suggest suggest} its current address, which overrides the state for a
+ * limited time.
  *
  * <p>This class is thread-safe.
  */

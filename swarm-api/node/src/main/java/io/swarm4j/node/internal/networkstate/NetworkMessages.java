@@ -175,9 +175,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
       List<Payload> puts = new ArrayList<>();
       List<Id> deletes = new ArrayList<>();
       List<Long> hashes = new ArrayList<>();
-      // Collects the ids of the objects that form the compression dictionary. They come from a
-      // single batch, because every batch that uses a dictionary, except the last, fills a whole
-      // message.
+      // Collects the ids of the objects whose previous encodings form the message's compression
+      // dictionary. These ids never come from two batches. Each batch that uses a dictionary fills
+      // a whole message, unless it is the last batch.
       List<Id> bases = new ArrayList<>();
       int size = 0;
       while (size < PART && rest.hasNext()) {

@@ -22,8 +22,9 @@ final class Publication {
   private final Map<NetworkMessages, List<FromManager>> made = new HashMap<>();
 
   /**
-   * The topics (subscription keys, usually network ids) of all updated objects. A worker node's
-   * subscriptions to other topics have no effect on its messages.
+   * The topics of all updated objects. A topic is a key to which worker nodes subscribe, usually a
+   * network id. Only subscriptions to these topics affect which messages a worker receives for this
+   * update.
    */
   private final Set<NetworkId> deciding = new HashSet<>();
 

@@ -58,7 +58,10 @@ public final class ClusterSecret {
     SERVER
   }
 
-  /** The certificates and nonces of the connection to which a proof is bound. */
+  /**
+   * The certificates and nonces of one TLS connection. A peer proves that it knows the cluster
+   * secret with an HMAC over these values, so the proof is valid only on this connection.
+   */
   public record Session(
       Certificate client, Certificate server, Payload clientNonce, Payload serverNonce) {}
 

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  * machines, and tunnels each connection to the task's node.
  *
  * <p>The client holds one listener for each remote task port, and one gRPC channel to each remote
- * node. A listener is open only while its task accepts connections. This requires probing each
- * task, but makes a connection to a failed task fail at once, so that the load balancer tries
- * another task.
+ * node. It probes each task, and keeps the listener open only while the task accepts connections. A
+ * connection to a failed task is therefore refused at once, so that the load balancer tries another
+ * task.
  *
  * <p>Except for {@link #close}, all methods must be called on the loop that is passed to the
  * constructor.

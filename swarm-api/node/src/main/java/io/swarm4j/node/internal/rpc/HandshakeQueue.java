@@ -32,8 +32,9 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   static final long TURN_MILLIS = 500;
 
   /**
-   * How long a connection may wait in the queue before it is dropped. The time is shorter than an
-   * agent's own timeout, but long enough for the agent to consider the manager busy and back off.
+   * How long a connection may wait for its TLS handshake to begin before it is dropped. The
+   * connection is dropped before the connecting node's own timeout expires. The wait is still long
+   * enough for that node to conclude that the manager is busy, and to back off.
    */
   static final long WAIT_MILLIS = 6000;
 

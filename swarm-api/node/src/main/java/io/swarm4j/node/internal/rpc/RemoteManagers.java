@@ -91,8 +91,10 @@ public final class RemoteManagers implements Managers {
   }
 
   /**
-   * Updates the checksums and passes a message to {@code news}. A late message from an earlier
-   * connection is dropped, because the current leader does not know that the node has it.
+   * Passes a message from the leader to the listener {@code news}, and updates the checksums of the
+   * network state that this node has received. A late message from an earlier connection is
+   * dropped. The current leader received the checksums when the node connected, and would not know
+   * that the node has applied that message.
    */
   private synchronized void pass(Connection from, FromManager message) {
     if (from == resumed) {

@@ -206,9 +206,12 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
 
     /**
-     * Subscribes a node whose runtime is unavailable and which therefore has no dispatcher session,
-     * because its published ports work without a runtime. An existing subscription is kept, since
-     * this call may be older than the node's current session.
+     * Starts sending the network state to a node that cannot register with the dispatcher, because
+     * its task runtime is unavailable. The node still needs that state, because it serves published
+     * ports without a runtime.
+     *
+     * <p>Does nothing if the node already receives the network state, because this gRPC call may be
+     * older than the call that delivers it.
      */
     private void subscribeWithoutSession() {
       if (!networkState.serves(node.node())) {

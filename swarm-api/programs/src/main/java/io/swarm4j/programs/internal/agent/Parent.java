@@ -61,8 +61,9 @@ public final class Parent {
   public static final String CALLER = "caller";
 
   /**
-   * The request {@code sender MACHINE-PORT}, which returns the task address and port that own that
-   * UDP port, or an empty string if no task owns it.
+   * The request {@code sender MACHINE-PORT}, which asks the node which task sends datagrams from
+   * the given UDP port of this machine. The response is the task's address and port in the swarm,
+   * or an empty string if no task uses the machine's port.
    */
   public static final String SENDER = "sender";
 

@@ -121,8 +121,8 @@ public final class Sockets {
       return new InetSocketAddress(address, port);
     }
     InetAddress to = Addresses.isLocalhost(address) ? Addresses.OWN : address;
-    // Bind to the task's address only for a destination on this machine, because a socket with that
-    // address cannot reach other machines.
+    // Use the task's own address as the source address, but only if the destination is on this
+    // machine. A socket that is bound to that address cannot reach other machines.
     if (Addresses.isOnMachine(to) && Natives.localPort(fd) == 0) {
       Natives.bind(fd, ipv6, false, Addresses.BOUND, 0);
       SHOWN_STREAMS.remove(Natives.localPort(fd));
