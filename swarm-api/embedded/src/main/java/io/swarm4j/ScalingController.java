@@ -39,8 +39,8 @@ final class ScalingController implements Controller {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * The longest gap between two samples for which earlier observations remain valid. A longer gap
-   * occurs, for example, between two leadership terms.
+   * The longest time between two load samples of a service. After a longer gap, the earlier samples
+   * are no longer used. Such a gap occurs, for example, between two leadership terms.
    */
   private static final Duration MAX_PAUSE = INTERVAL.multipliedBy(4);
 

@@ -144,8 +144,9 @@ public final class BlockingWork implements Executor, AutoCloseable {
   }
 
   /**
-   * Runs {@code work} on a worker thread and returns its result. Completing or cancelling the
-   * returned future interrupts the work. The future fails if this executor is closed.
+   * Runs {@code work} on a worker thread and returns a future for its result. If the caller
+   * completes or cancels the future before the work has finished, the worker thread is interrupted.
+   * The future fails if this executor is closed.
    */
   public <T> CompletableFuture<T> callUntilDone(Callable<T> work) {
     CompletableFuture<T> own = new CompletableFuture<>();

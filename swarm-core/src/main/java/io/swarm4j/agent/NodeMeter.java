@@ -46,8 +46,9 @@ final class NodeMeter {
   private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 
   /**
-   * The maximum number of tasks whose resource usage totals this node keeps for the next leader.
-   * All totals must fit into the node's registration message.
+   * The maximum number of tasks for which this node keeps resource usage totals. After a change of
+   * leader, the node sends these totals to the new leader, and they must all fit into its
+   * registration message.
    */
   private static final int MAX_REMEMBERED = 100_000;
 

@@ -29,8 +29,9 @@ final class VolumeDeleter {
   }
 
   /**
-   * Starts each of the leader's pending volume deletions that is neither running nor done. A
-   * deletion that has failed is therefore retried when the leader repeats it.
+   * Starts the volume deletions that the leader has ordered, except those that are running or have
+   * succeeded. The leader repeats each order until the node confirms it, so a failed deletion is
+   * retried in a later call.
    */
   void handle(List<String> texts) {
     List<VolumeDeletion> orders = texts.stream().map(VolumeDeletion::parse).toList();

@@ -183,8 +183,10 @@ final class FormerTiming {
     if (is == null) {
       return after.heartbeatPeriod().compareTo(before.heartbeatPeriod()) < 0 ? beats : null;
     }
-    // Considers only the existing tasks. Later tasks are sent to new sessions, which know the new
-    // timeouts (see NodeLiveness.committed).
+    // A failover time has been set for the first time. Finds the longest lease that an existing
+    // fenced task may have under the old timeouts. Tasks that are created later do not matter,
+    // because they are sent to new sessions, which know the new timeouts (see
+    // NodeLiveness.committed).
     Duration longest = null;
     for (Task task : tx.tasks()) {
       if (!task.state().isTerminal() && tx.specOf(task).disconnect() instanceof Fence fence) {

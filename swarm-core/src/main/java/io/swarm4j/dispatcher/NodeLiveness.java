@@ -274,8 +274,8 @@ final class NodeLiveness {
     Duration silent = session.lastHeard.until(now);
     Duration grace = grace(DockerTiming.GRACE_BEATS);
     if (silence.isRunning(session.node)) {
-      // Only schedules another check. In a swarm with a configured failover time, the node's lease
-      // timer detects the failure instead.
+      // Schedules another check without marking the node as down. The swarm has a configured
+      // failover time, so the node's lease timer detects a failure instead.
       watch(session, grace);
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));

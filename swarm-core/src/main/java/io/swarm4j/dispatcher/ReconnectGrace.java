@@ -18,12 +18,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends the time that the leader waits for nodes to reconnect while many nodes are without a
- * session. The leader can only perform a limited number of handshakes per second, so in a large
- * swarm even healthy nodes reconnect late.
+ * Gives nodes extra time to reconnect to the leader while many nodes are disconnected. The leader
+ * can perform only a limited number of handshakes per second, so in a large swarm even healthy
+ * nodes reconnect late.
  *
- * <p>The extension does not apply to a manager that is also unreachable for log replication,
- * because replication uses separate connections. This class is confined to the manager's loop.
+ * <p>A manager gets no extra time if log replication cannot reach it either. Replication uses
+ * separate connections, so waiting handshakes do not explain that failure. This class is confined
+ * to the manager's loop.
  */
 final class ReconnectGrace {
   /** The number of heartbeat periods in which nodes must find and register with a new leader. */

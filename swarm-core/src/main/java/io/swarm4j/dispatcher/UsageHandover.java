@@ -21,13 +21,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Passes usage totals that are not stored yet from one leader to the next, without writing to the
- * log. This keeps reported totals from decreasing after a change of leader.
+ * Passes the tasks' resource usage totals from one leader to the next before they have been written
+ * to the log. This keeps the reported totals from decreasing after a change of leader.
  *
- * <p>A leader reports a total only after a majority of the managers has it in memory. A new leader
- * reports usage only after a majority has registered, because their agents send the remembered
- * totals with the registration. An instance lasts for one term of leadership and is confined to the
- * manager's loop.
+ * <p>A leader reports a total only after a majority of the managers has it in memory. When the
+ * agent of a manager registers with a new leader, it sends the totals that it has in memory. The
+ * new leader therefore reports usage only after a majority of the managers has registered.
+ *
+ * <p>An instance lasts for one term of leadership and is confined to the manager's loop.
  */
 final class UsageHandover {
   private static final Duration CONFIRMATION = Duration.ofMillis(500);

@@ -85,7 +85,10 @@ public record MovePolicy(
     NEW_TASKS
   }
 
-  /** Specifies how strictly a new task is tied to the node that holds its slot's local volume. */
+  /**
+   * Specifies whether a new task must run on the node that holds the local volume of its slot, or
+   * only prefers that node.
+   */
   public enum LocalData {
     /**
      * The task runs on the volume's node if possible. Otherwise it starts on another node, without

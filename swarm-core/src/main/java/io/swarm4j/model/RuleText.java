@@ -70,7 +70,10 @@ final class RuleText {
     return subject;
   }
 
-  /** {@return the text of the rule without its options} */
+  /**
+   * {@return the part of the placement rule that precedes its options} In {@code db weight=50},
+   * this is {@code db}.
+   */
   String subject() {
     return subject;
   }

@@ -231,8 +231,8 @@ public record TaskStatus(
     }
 
     /**
-     * Creates the status of a container that is reachable at the task's network attachments, and
-     * has no secrets, configs or result.
+     * Creates the status of a container that has no secrets, configs or result. The node reaches
+     * the container at the addresses that the task has on its networks.
      *
      * @param id the id that the runtime assigned
      * @param pid the process id, or 0 if there is none

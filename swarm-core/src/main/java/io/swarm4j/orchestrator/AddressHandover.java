@@ -36,7 +36,10 @@ final class AddressHandover {
     rivals.clear();
   }
 
-  /** Tracks a changed task if it is waiting for an address. */
+  /**
+   * Remembers a changed task if it is waiting for an IP address. {@link #work} later decides
+   * whether to stop a running task in order to free an address.
+   */
   void consider(Task task) {
     if (lacksAddress(task)) {
       (task.takeover() == null ? rivals : successors).add(task.id());

@@ -34,8 +34,9 @@ final class FenceGate {
   }
 
   /**
-   * Returns the tasks that must terminate before {@code next} may start. The list is empty unless
-   * {@code next} is fenced, that is, must never overlap with another task of its slot.
+   * Returns the tasks that must terminate before {@code next} may start. Only a fenced task has to
+   * wait, because it must never run at the same time as another task of its slot. For any other
+   * task, the list is empty.
    */
   static List<Task> holdersBefore(Transaction tx, Task next) {
     return tx.specOf(next).isFenced()

@@ -65,8 +65,9 @@ final class Holds {
   }
 
   /**
-   * Returns a copy of the service whose waiting update requires the canaries to run the current
-   * spec version. This causes existing canaries to be replaced.
+   * Returns a copy of the service in which canary tasks must run the current spec version, so that
+   * existing canaries are replaced. The service must have an update that is waiting for jobs,
+   * canaries or approval.
    */
   static Service renewed(Service service) {
     Hold hold = Objects.requireNonNull(service.hold());

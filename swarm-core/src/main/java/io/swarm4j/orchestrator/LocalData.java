@@ -19,8 +19,8 @@ public final class LocalData {
   private LocalData() {}
 
   /**
-   * Creates the reconciler that maintains the stored volumes. It must run before the reconcilers
-   * that create tasks.
+   * Creates the reconciler that records which slots have data in which local volumes. It must run
+   * before the reconcilers that create tasks.
    */
   public static Reconciler keeper(RestartSupervisor restarts) {
     return new VolumeKeeper(restarts);

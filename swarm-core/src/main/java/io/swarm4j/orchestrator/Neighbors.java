@@ -29,8 +29,10 @@ final class Neighbors {
   private final Map<Floor, Integer> least = new HashMap<>();
 
   /**
-   * The key of a cached count of a service's tasks, grouped by the values of a node attribute. The
-   * count excludes the tasks in {@code gone}.
+   * The cache key for the number of a service's tasks per value of a node attribute, such as per
+   * zone.
+   *
+   * @param gone the tasks that are assumed to have stopped, and are not counted
    */
   private record Census(ServiceId service, String attribute, Set<TaskId> gone) {}
 

@@ -23,9 +23,10 @@ import java.util.Objects;
  * Determines which tasks must be replaced after a service's spec has changed.
  *
  * <p>A task is outdated if its task spec or endpoint spec differs from the current one. If only the
- * placement differs, the task stays as long as its node satisfies the new placement and no required
- * rule about other tasks was added. Changes of replicas, labels or policies replace no task, and
- * neither does stating a default explicitly.
+ * placement differs, the task is kept on two conditions. Its node must satisfy the new placement,
+ * and the new placement must not add a required affinity rule or topology limit. Changing the
+ * replicas, labels or policies replaces no task. Neither does setting a field explicitly to its
+ * default value.
  *
  * <p>A task of an earlier spec is also outdated if it has an old version of a secret or config
  * whose change policy is {@code RESTART}.

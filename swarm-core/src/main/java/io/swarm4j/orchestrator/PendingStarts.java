@@ -351,9 +351,9 @@ final class PendingStarts {
   }
 
   /**
-   * Checks whether a task that is prepared but not started is waiting for the services that it
-   * depends on. Returns false if the task is waiting for its running predecessor to stop. This
-   * check is for tasks that this class does not track.
+   * Checks whether a task that has not been started is waiting for the services that it depends on.
+   * Returns false if it is waiting for the task that it replaces to stop. Use this method only for
+   * a task that has no entry in {@code starts}.
    */
   private static boolean waitedForServices(Transaction tx, Task task) {
     Takeover takeover = task.takeover();

@@ -342,8 +342,8 @@ public final class RestartSupervisor implements Reconciler {
   /**
    * Queues a task to be moved to a less loaded node as part of a rebalancing.
    *
-   * @return false if the task is not moved, because its service is removed, it already has a
-   *     successor, or its last successor has just failed
+   * @return false if the task is not moved. This happens if its service is removed, if a
+   *     replacement task already exists, or if the last replacement has just failed
    */
   public boolean rebalance(Transaction tx, Task task, Node to) {
     Service service = tx.service(task.serviceId());

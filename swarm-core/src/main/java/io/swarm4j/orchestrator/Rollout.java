@@ -594,7 +594,8 @@ final class Rollout {
           && other.isDesiredAlive()
           && !OutdatedTasks.isOutdated(tx, present, other)) {
         byNewTask.put(other.id(), replacement);
-        // Treats the slot as running if the other task, which replaced the lost one, already runs.
+        // The task "other" has replaced the stopped or lost task. Counts the slot as running if
+        // that replacement already runs.
         if (RolloutProof.isAtWork(other)) {
           isRunning(tx, replacement);
         } else {

@@ -30,12 +30,11 @@ import org.jspecify.annotations.Nullable;
  * Provides the state changes that create, update, promote, abort and roll back a service.
  *
  * <p>A <em>release</em> is a change of what the tasks run. A change that replaces no task, such as
- * scaling, belongs to the current release. If that release is being rolled out or is paused, such a
- * change alters neither the state of the roll-out nor the rollback target. The rollback target is
- * the last release whose roll-out completed.
+ * scaling, does not start a new release. It affects neither a running or paused roll-out nor the
+ * rollback target. The rollback target is the last release whose roll-out completed.
  *
- * <p>A new release is held if its update policy requires jobs, canaries or approval, and {@link
- * Releases} then advances it.
+ * <p>The update policy can require jobs, canaries or approval. A new release then waits for them
+ * before it replaces tasks, and {@link Releases} takes it through these stages.
  *
  * <p>This class is stateless. Its methods write only the service, and leave the tasks to the
  * leader's reconcilers. They can therefore run in a request on any manager, but tasks change only
@@ -344,9 +343,15 @@ public final class ServiceWrites {
   /**
    * Checks whether a failed update can be rolled back automatically.
    *
-   * <p>This requires a previous spec that is not known to be unable to start, as it would be if its
-   * image were missing. The result is also false if the current spec has been rolled out completely
-   * before, and fails only on nodes that were updated later.
+   * <p>The result is false in each of these cases:
+   *
+   * <ul>
+   *   <li>The service has no previous spec.
+   *   <li>The tasks of the previous spec could not start either, for example because its image is
+   *       missing.
+   *   <li>The current spec was once rolled out completely, and fails only on nodes that were
+   *       updated later.
+   * </ul>
    */
   static boolean hasGoodRelease(Transaction tx, Service service) {
     List<Task> tasks =

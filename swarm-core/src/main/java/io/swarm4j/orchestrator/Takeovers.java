@@ -47,8 +47,9 @@ public final class Takeovers {
   private final PendingStarts starts;
 
   /**
-   * The replacement tasks, by service, that are prepared but have not taken over yet. Each waits
-   * for its dependencies, or until its service allows another task to be unavailable.
+   * The replacement tasks that are ready to start, but whose predecessors have not been ordered to
+   * stop yet, grouped by service. Each task waits for its dependencies, or until its service allows
+   * one more task to be unavailable.
    */
   private final Map<ServiceId, Set<TaskId>> prepared = new LinkedHashMap<>();
 
@@ -147,8 +148,9 @@ public final class Takeovers {
   }
 
   /**
-   * Stops the predecessors of a changed task if the task is ready to take over. If it must first
-   * wait for a dependency or for the move policy, queues it for {@link #work}.
+   * Checks whether a task that has just changed is a replacement that is ready to take over, and if
+   * so stops the tasks that it replaces. If the task must first wait for a dependency or for the
+   * service's move policy, it is queued for {@link #work} instead.
    */
   void consider(Transaction tx, Task next) {
     addresses.consider(next);

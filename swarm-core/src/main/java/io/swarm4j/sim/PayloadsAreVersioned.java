@@ -125,8 +125,8 @@ final class PayloadsAreVersioned implements Invariant {
   }
 
   /**
-   * Returns whether a reference resolves to the given version now, or could have resolved to it
-   * earlier.
+   * Returns whether a spec's reference to a secret or config refers to the given version now, or
+   * could have referred to it earlier.
    */
   static boolean mayMean(State state, PayloadReference reference, PayloadVersion version) {
     if (reference.follows(version)) {

@@ -77,11 +77,11 @@ final class QuotasAreKept implements Invariant {
   public void check(State state, Consumer<String> breach) {}
 
   /**
-   * Returns the tasks of a scope that are waiting for quota although they would fit, even without
-   * the extra quota that updates get.
+   * Returns the tasks of a scope that are waiting for quota although they would fit into it. A
+   * scope may exceed its quota during updates, but this check uses only the plain quota.
    *
-   * <p>Returns an empty list if a task terminated in the last commit. The quota that such a task
-   * used is reserved for its replacement until the next commit.
+   * <p>Returns an empty list if a task of the scope terminated in the last commit. That task's
+   * share of the quota stays reserved for its replacement until the next commit.
    */
   static List<Task> waitingNeedlessly(State state, String scope) {
     if (state.in(scope).tasks().stream()

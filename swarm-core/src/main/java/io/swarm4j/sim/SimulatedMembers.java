@@ -415,7 +415,10 @@ final class SimulatedMembers {
     cluster.identify(member.machine, id);
   }
 
-  /** Returns the status of a manager as the leader observes it, for the {@code ManagerRoster}. */
+  /**
+   * Returns the status that the leader would report for a manager, including whether the leader can
+   * reach it. The {@code ManagerRoster} uses this status.
+   */
   ManagerStatus observe(SimulatedMachine leader, Node node) {
     String name = cluster.machineOf(node.id());
     boolean votes = name != null && consensus.isVoter(name);

@@ -238,8 +238,9 @@ final class Supervision {
   }
 
   /**
-   * Handles the power loss of a machine. Tasks whose start had not been committed may start again,
-   * because nothing of their first start remains.
+   * Records that a machine has lost power. A task normally must not start twice. This method allows
+   * a second start for the machine's tasks whose first start is not in the committed state, because
+   * nothing of that start remains.
    */
   void losesPower(SimulatedMachine machine) {
     State state = cluster.view();

@@ -55,8 +55,8 @@ public final class ChangeFeed implements AutoCloseable {
   private boolean closed;
 
   /**
-   * The underlying feed if this feed is a filtered view for one scope, or null if this feed retains
-   * the commits itself.
+   * The feed from which this feed reads its commits, if this feed only filters them for one scope.
+   * Null if this feed stores the commits itself.
    */
   private final @Nullable ChangeFeed source;
 

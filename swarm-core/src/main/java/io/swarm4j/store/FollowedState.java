@@ -37,7 +37,8 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
-   * Starts following the store of a manager in this process, until the returned handle is closed.
+   * Keeps this state up to date with the store of a manager in this process, until the returned
+   * handle is closed.
    *
    * @param executor runs the updates; it must run its tasks sequentially
    */

@@ -37,10 +37,13 @@ public interface Log extends AutoCloseable {
   CompletionStage<Void> propose(LogEntry entry);
 
   /**
-   * Returns the number of changes at which a transaction on top of {@code head} is considered full.
+   * Returns the number of changes after which a transaction counts as full, so that further work is
+   * deferred to the next transaction.
    *
-   * <p>This limit bounds the duration of one iteration of the control loop, and the size of an
+   * <p>This limit bounds the duration of one iteration of the control loop, and the size of a log
    * entry that is sent to other managers.
+   *
+   * @param head the state from which the transaction starts
    */
   int fullEntrySize(State head);
 

@@ -30,7 +30,10 @@ public final class Rewind {
   private final Map<Id, Optional<StoreObject>> past = new LinkedHashMap<>();
   private @Nullable Step next;
 
-  /** Creates a rewind that starts at the given state. */
+  /**
+   * Creates an instance that starts at the given state, and can then undo the commits that led to
+   * it, newest first.
+   */
   public Rewind(View present) {
     this.present = present.whole();
     this.seen = present;
@@ -94,8 +97,8 @@ public final class Rewind {
   }
 
   /**
-   * Returns a task, service, node or volume as it was at the current position in the history, or
-   * null if it did not exist or is not visible.
+   * Returns a task, service, node or volume as it was before the commits that have been undone so
+   * far. Returns null if the object did not exist then, or is not visible in the caller's scope.
    */
   public @Nullable StoreObject object(Id id) {
     return seen.rule().own(stored(id));

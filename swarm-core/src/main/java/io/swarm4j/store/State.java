@@ -126,8 +126,8 @@ public interface State {
   }
 
   /**
-   * Returns the number of records in the scope that {@link #confinedTo} names, excluding the kinds
-   * that the swarm reserves for itself.
+   * Returns the number of application records in this state's scope, which {@link #confinedTo}
+   * returns. Records of the kinds that the swarm reserves for itself are not counted.
    */
   default int recordCount() {
     return 0;

@@ -459,8 +459,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
       View state, int journalSize, int requestCount, int payloadBytes, int authorCount) {
 
     /**
-     * Creates a savepoint for a transaction that has not yet attributed any writes to a user or
-     * client.
+     * Creates a savepoint for a transaction that has not yet recorded any user or client as the
+     * author of its writes.
      */
     public Savepoint(View state, int journalSize, int requestCount, int payloadBytes) {
       this(state, journalSize, requestCount, payloadBytes, 0);
@@ -515,8 +515,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
   }
 
   /**
-   * Returns the ids of all stored records that other objects refer to as their owner. Some of these
-   * records may have been deleted.
+   * Returns the ids of all records that other objects name as their owner. An id may refer to a
+   * record that has since been deleted.
    */
   public Iterable<RecordId> owners() {
     return objects.records().owned().keys();

@@ -35,7 +35,10 @@ final class TrieEdit {
     return size;
   }
 
-  /** Acquires an owner token, so that nodes created from now on can be modified in place. */
+  /**
+   * Starts editing the trie in place. Nodes that are created from now on are marked as belonging to
+   * this edit, and are modified without being copied.
+   */
   void own() {
     if (owner == null) {
       owner = new Object();

@@ -13,7 +13,10 @@ public sealed interface LogSource {
   /** Returns the tasks that this source currently selects, including finished tasks. */
   List<Task> tasks(View view);
 
-  /** Returns whether this source may select additional tasks in the future. */
+  /**
+   * Returns whether more tasks may later be added to the tasks whose logs are read. This is false
+   * for the log of a single task, for example.
+   */
   boolean mayGrow(View view);
 
   /** Returns whether this source selects the given task. */

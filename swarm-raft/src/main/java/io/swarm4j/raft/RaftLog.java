@@ -177,8 +177,9 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   /**
-   * Restarts a member that Ratis has closed because it is not in the group, so that a leader can
-   * still add it.
+   * Restarts this manager's Ratis server. Ratis closes the server when the manager is not a member
+   * of the Raft group. The server must keep running, so that a leader can still add the manager to
+   * the group.
    */
   private void reopen(Replica replica) {
     synchronized (lifeCycle) {

@@ -100,14 +100,14 @@ final class RatisSettings {
   }
 
   /**
-   * Changes a property that Ratis reads both for the server and for its group member, but with
-   * different meanings. Call this method after the server has been created and before the member is
-   * created.
+   * Sets the Ratis property for the leader's step-down wait time to its second value. Ratis reads
+   * this property twice, with different meanings. Call this method between the two reads, after the
+   * server has been created and before its group member is created.
    *
-   * <p>For the server, the property is the JVM pause after which a leader steps down. For the
-   * member, it is how long a former leader waits before starting an election after it has lost
-   * contact with the majority. That wait must be short, because the former leader may have the only
-   * log that is recent enough to win.
+   * <p>The server reads the property as the length of a JVM pause after which a leader steps down.
+   * The group member reads it as the time that a leader waits before it starts an election, after
+   * it has lost contact with the majority. That wait must be short, because the former leader may
+   * have the only log that is recent enough to win.
    */
   static void ofMember(RaftProperties properties, RaftTiming timing) {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(

@@ -109,8 +109,8 @@ final class Seeding {
   }
 
   /**
-   * A replica that ignores all data, and counts down a latch when its member has applied the first
-   * log entry.
+   * Counts down a latch when a member of the Raft group has applied its first log entry. All data
+   * that the log delivers is ignored.
    */
   private static final class Founder implements Log.Replica {
     private final CountDownLatch begun;

@@ -359,8 +359,9 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Removes the first task group from the queue {@link #telling}, after the reason for waiting has
-   * been written into the status of all its tasks.
+   * Removes the first task group from {@link #telling}, the queue of groups that need a status
+   * update. Call this method after the status of every task in the group shows why the task is
+   * waiting.
    */
   void told() {
     telling.remove().isTelling = false;

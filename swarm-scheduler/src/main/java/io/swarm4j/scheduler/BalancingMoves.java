@@ -182,7 +182,8 @@ public final class BalancingMoves {
     for (SpreadPreference preference : group.preferences) {
       int[] values = model.topology(preference).values();
       if (values[from] != values[to]) {
-        // Subtract one, because the target's count already includes the task.
+        // Subtracts one, because the count for the destination "to" already includes the moved
+        // task.
         return inBranch(group, branches, values, from) > inBranch(group, branches, values, to) - 1;
       }
       branches.add(values);

@@ -73,8 +73,10 @@ final class Findings {
   }
 
   /**
-   * Returns all reasons why the node in the given {@link NodeTable} slot is rejected, in the order
-   * in which they were checked. The node must exist.
+   * Returns all reasons why a node cannot run the task, in the order in which they were checked.
+   *
+   * @param slot the index of the node in the {@link NodeTable}, which must contain a node at that
+   *     index
    */
   Objections of(int slot) {
     Node node = Objects.requireNonNull(nodes.nodeIn(slot));

@@ -41,7 +41,10 @@ final class LevelFill implements NodeSelector {
     this.nodes = model.nodes;
   }
 
-  /** Resets this selector to place the tasks of the given group, with all nodes as candidates. */
+  /**
+   * Discards the state of the previous placement, and prepares to choose nodes for the given group
+   * of tasks. All nodes are considered.
+   */
   LevelFill begin(TaskGroup newGroup) {
     group = newGroup;
     nodes.arrange();

@@ -78,8 +78,8 @@ final class Objections {
   }
 
   /**
-   * Returns a suggested remedy for each reason in this list. The remedies name one of the rejected
-   * nodes as an example.
+   * Returns a suggested remedy for each of the reasons why the nodes cannot run the task. The
+   * remedies name one of the rejected nodes as an example.
    */
   List<String> changes() {
     Node node = Objects.requireNonNull(first);

@@ -36,8 +36,9 @@ final class Refusals {
   }
 
   /**
-   * Returns the number of nodes that each filter rejected as a structured reason, with the highest
-   * count first. Filters with equal counts are ordered by their filter number.
+   * Returns the reason why no node is suitable for a task. The reason lists each scheduling filter
+   * that rejected nodes, with the number of those nodes. The highest count comes first, and equal
+   * counts are ordered by filter number.
    */
   Reason.NoSuitableNode reason() {
     List<FilterVerdict> verdicts = new ArrayList<>();

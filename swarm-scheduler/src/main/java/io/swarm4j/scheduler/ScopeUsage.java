@@ -135,8 +135,9 @@ final class ScopeUsage {
   }
 
   /**
-   * Returns the reason why a task does not fit into the quota, or null if it fits. The text does
-   * not include the current usage, so it stays the same when other tasks change.
+   * Returns the reason why a task does not fit into the quota, or null if it fits. The reason's
+   * message omits the current usage, so that the message does not change whenever other tasks
+   * change.
    */
   Reason.@Nullable Quota refusal(Task task) {
     boolean extra = isExtra(task);

@@ -246,8 +246,9 @@ final class WaitingTasks {
   }
 
   /**
-   * Rebuilds the reason for waiting if the filter results have changed. Returns whether the status
-   * of any task still has to be updated with that reason.
+   * Updates the reason why no node is suitable for these tasks, if the results of the scheduling
+   * filters have changed. Returns whether any of the tasks does not show the current reason in its
+   * status yet.
    */
   boolean refresh() {
     if (stale) {

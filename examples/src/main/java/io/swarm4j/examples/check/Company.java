@@ -85,7 +85,8 @@ final class Company {
   }
 
   /**
-   * Returns the names of the tasks that contributed to a response, front tier first. A container
+   * Returns the names of the tasks that handled a request, as listed in the body of the response.
+   * The task that received the request comes first, followed by the tasks behind it. A container
    * reports its host name, such as {@code web-1}, which is converted to the task name {@code
    * web.1}.
    */

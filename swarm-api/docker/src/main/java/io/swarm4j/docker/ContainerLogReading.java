@@ -27,8 +27,9 @@ final class ContainerLogReading implements AutoCloseable {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   /**
-   * How long to wait for more bytes before the last piece of a long line is treated as complete.
-   * The engine sends each piece without a pause.
+   * How long to wait for more bytes before a long log line that has no terminator is treated as
+   * complete. The container engine splits long lines into pieces, and sends each piece without a
+   * pause.
    */
   private static final Duration SILENCE = Duration.ofMillis(200);
 

@@ -706,8 +706,9 @@ public final class DockerRuntime implements Runtime {
     /**
      * Sets how much output is kept for each task whose spec does not name a log driver.
      *
-     * <p>By default, such a task uses the engine's default log driver. If that driver is the
-     * unbounded one of an unconfigured engine, 3 files of 10 MiB are kept instead.
+     * <p>By default, such a task uses the container engine's logging configuration. An engine
+     * without such a configuration would keep unlimited output, so 3 files of 10 MiB are kept in
+     * that case.
      *
      * @param fileBytes the size in bytes at which a new log file is started
      * @param count the number of log files to keep

@@ -91,8 +91,8 @@ final class GuestRequest {
   static ObjectNode in(NetworkEndpoint endpoint, JsonNode asked) {
     ObjectNode config = asked instanceof ObjectNode given ? given : JSON.createObjectNode();
     if (config.path("DriverOpts") instanceof ObjectNode options) {
-      // Removes the task id from the driver options, because the client may have copied it from
-      // another container.
+      // Removes the driver option in which the swarm records the task that holds the endpoint's
+      // addresses. The client may have copied this option from another container.
       options.remove(GuestServices.LABEL);
     }
     // Removes the network id and endpoint id that the client sent, because the container engine

@@ -48,8 +48,8 @@ final class KernelMonitor implements AutoCloseable {
       Pattern.compile("add rule \\w+ swarm4j\\w* |delete rule \\w+ swarm4j turns_");
 
   /**
-   * Matches the changes to containers' network interfaces, which are recognized by the veth names
-   * that Docker generates.
+   * Matches the lines of monitor output that are ignored because they concern the network interface
+   * of a container. Such interfaces are recognized by the veth names that Docker generates.
    */
   static final Pattern IGNORED_ROUTES = Pattern.compile(".*\\bveth[0-9a-f]{7}\\b");
 

@@ -230,8 +230,9 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   /**
-   * Notifies the data plane of the container ports that the engine publishes, so that the engine's
-   * proxy can reach them. See {@link KernelNode#proxied}.
+   * Notifies the data plane of the container ports that the Docker Engine publishes itself. The
+   * engine forwards these ports through a proxy on the host, so the host needs a route to them. See
+   * {@link KernelNode#proxied}.
    */
   void proxied(TaskId task, Set<Integer> ports) {
     Callbacks.thenAccept(node, present -> present.proxied(task, ports));

@@ -20,8 +20,8 @@ final class Origins {
   }
 
   /**
-   * Creates a mapping in which every field is located at {@code whole} until a more precise
-   * position is added.
+   * Creates an instance that initially maps every field of a spec to the position of {@code whole}
+   * in the compose file. More precise positions can be added for individual fields.
    */
   static Origins at(Value whole) {
     return new Origins(whole);

@@ -348,10 +348,12 @@ final class Reading {
   }
 
   /**
-   * Returns an exception with all errors, redacted and sorted by position.
+   * Returns an exception that lists all errors in the compose file, sorted by position and with
+   * sensitive values hidden.
    *
-   * @param rest the valid part of the stack, or null if the file was not read to the end
-   * @param refused the full names of the invalid services that are missing from {@code rest}
+   * @param rest the stack without its invalid parts, or null if the file was not read to the end
+   * @param refused the full names of the services that were left out of {@code rest} because they
+   *     are invalid
    */
   ComposeException exception(@Nullable Stack rest, List<String> refused) {
     List<ComposeFault> ordered = new ArrayList<>(faults);

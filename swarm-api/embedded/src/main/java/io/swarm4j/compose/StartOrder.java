@@ -35,9 +35,11 @@ final class StartOrder {
   }
 
   /**
-   * Checks the dependencies and adjusts the specs in place. Reports and removes cyclic
-   * dependencies, warns about dependencies on services without replicas, and sets the default
-   * restart policy of services whose completion is awaited.
+   * Checks the dependencies between the services, and modifies the specs in the given map.
+   *
+   * <p>Cyclic dependencies are reported and removed. A dependency on a service with zero replicas
+   * causes a warning. If another service waits for a service to complete, the awaited service by
+   * default restarts only on failure.
    *
    * @param services the specs, keyed by service name without the stack's prefix
    */

@@ -88,10 +88,11 @@ public final class Guests {
   }
 
   /**
-   * The result of attaching a standalone container to the swarm's networks.
+   * The result of attaching a standalone container to the swarm's networks. The swarm reserves the
+   * container's addresses by creating a placeholder service for it.
    *
-   * @param service the placeholder service that holds the container's addresses, or null if none of
-   *     the requested networks belongs to the swarm
+   * @param service the placeholder service, or null if none of the requested networks belongs to
+   *     the swarm
    * @param networks the requested networks that belong to the swarm
    */
   public record Place(@Nullable ServiceId service, List<Network> networks) {

@@ -60,10 +60,12 @@ public interface NetworkAccess extends EndpointGate {
   }
 
   /**
-   * Returns the per-task connection counts of this process's load balancer. Each new connection is
-   * reported only once. See {@link io.swarm4j.agent.internal.BalancedConnections}.
+   * Returns the number of connections that this process's load balancer has forwarded to each task.
+   * A connection is counted as new by only one call of this method. See {@link
+   * io.swarm4j.agent.internal.BalancedConnections}.
    *
-   * @param all false to report only the tasks that the load balancer no longer uses
+   * @param all true to include all tasks, or false to include only the tasks to which the load
+   *     balancer no longer routes
    */
   default List<Sample> takeConnections(boolean all) {
     return List.of();

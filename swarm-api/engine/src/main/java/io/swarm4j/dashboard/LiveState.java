@@ -49,7 +49,8 @@ final class LiveState implements ChangeFeed.Listener {
   }
 
   private void sendAll() {
-    // Later changes are sent by the watch, which starts at this view's revision.
+    // Sends a snapshot of the current state. Later changes are sent by a watch that starts at the
+    // snapshot's revision.
     View view = swarm.knownView();
     sendRest(view.revision(), new LiveSnapshot(view, output));
   }

@@ -215,8 +215,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   /**
-   * Prepares a node that is about to start, so that its server also answers the formation requests
-   * of the other members.
+   * Prepares a node that is about to start. The node's server then also answers the requests that
+   * the other cluster members send in order to form a swarm.
    */
   void prepare(MemberNode fresh) {
     // The cluster id must be checked before the node answers any request.
@@ -312,8 +312,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           List<String> addresses = MemberLists.resolve(members);
           MemberNode member = node.member();
           if (member != null) {
-            // Passes the resolved member addresses to the node, so that it finds the managers even
-            // if all their addresses have changed at once.
+            // Gives the node the current addresses of all cluster members as further addresses to
+            // try. The node thus finds the managers even if all their addresses have changed at
+            // once.
             member.alsoTry(addresses);
           }
           return addresses;

@@ -94,13 +94,15 @@ final class KnownPorts {
 
   /**
    * Returns the value for the task's {@code PORT} variable, which tells the program where to
-   * listen.
+   * listen. A port that the task declares is translated to the corresponding port of this machine,
+   * unless {@code mapped} is true.
    *
    * @param given the value that the service or image sets, or null if it sets none
-   * @param mapped whether the program maps its ports itself, as a Java program with the Java agent
-   *     does
-   * @return the port to use for the first declared port, or for {@code given} if that is a declared
-   *     port; otherwise {@code given}, which may be null
+   * @param mapped whether the program translates its ports itself, as a Java program with the Java
+   *     agent does
+   * @return the translation of {@code given} if it is a declared port, or of the first declared
+   *     port if {@code given} is null. In any other case, the result is {@code given}, which may be
+   *     null
    */
   @Nullable String toListenOn(@Nullable String given, boolean mapped) {
     for (int port : own) {

@@ -164,7 +164,9 @@ final class ProcessContainer extends SteppedContainer {
       return startProcess();
     } finally {
       if (process == null) {
-        extension.close(); // Releases the task's files for the task that replaces it.
+        // The process did not start. Releases the task's files, so that a replacement task can
+        // acquire them.
+        extension.close();
       }
     }
   }

@@ -74,7 +74,8 @@ final class ArgumentFiles {
    */
   private static List<String> joinArguments(String argument) {
     try {
-      // A pipe, such as the shell's <(...), can be read only once, so its content must be kept.
+      // Reads the file. If it is a pipe, such as the shell's <(...), it cannot be read again, so
+      // its content is returned below instead of its name.
       List<String> words = read(path(argument));
       boolean withAddress =
           words.size() > 1

@@ -35,8 +35,9 @@ final class SecretArgument {
       Set.of("--join", "--key", "--unlock-key", "--cluster-secret", "--former-secret");
 
   /**
-   * Matches text that looks like a file name. Any other text after an {@code @} is more likely a
-   * secret that happens to start with that character, so error messages hide it.
+   * Matches text that looks like a file name. An argument of the form {@code @FILE} reads a secret
+   * from a file, but a secret can also happen to start with {@code @}. Error messages therefore
+   * show the text after the {@code @} only if it matches this pattern.
    */
   private static final String FILE_NAME =
       "[^/\\\\]{0,14}|[a-z_-]+|[\\w-]*[./\\\\][\\w ./\\\\:-]*|[/~].*";

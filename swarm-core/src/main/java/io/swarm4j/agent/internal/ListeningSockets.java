@@ -41,8 +41,9 @@ public final class ListeningSockets {
   }
 
   /**
-   * Returns whether a socket listens on exactly this address of a task. Wildcard addresses and
-   * 127.0.0.1 do not count, because other programs may use them too. This method blocks.
+   * Returns whether a socket listens on exactly the given address of a task. A socket on a wildcard
+   * address or on 127.0.0.1 is ignored, because it may belong to another program. This method
+   * blocks.
    */
   static boolean includeOwn(InetSocketAddress address) {
     return !address.getAddress().getHostAddress().equals("127.0.0.1")

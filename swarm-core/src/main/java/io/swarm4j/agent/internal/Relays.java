@@ -72,9 +72,11 @@ public interface Relays {
       throws IOException;
 
   /**
-   * Returns the relay to which the task must send datagrams for the destination, or null if no
-   * fault can apply. Replies come from the same relay, which stays valid while the task runs. The
-   * receiver sees the task's address with a different port, as behind NAT.
+   * Returns the relay to which the task must send its datagrams for the destination. Returns null
+   * if no injected fault can affect these datagrams.
+   *
+   * <p>Replies come from the same relay, which stays valid while the task runs. The receiver sees
+   * the task's address with a different port, as if the task were behind NAT.
    */
   @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
       throws IOException;
@@ -87,8 +89,11 @@ public interface Relays {
   @Nullable Ip caller(int machinePort);
 
   /**
-   * Returns the address of the task for which a relay sends datagrams from the given local port, or
-   * null if no relay uses that port. Replies must be sent to that address and the same port.
+   * Returns the address of the task that originally sent a relayed datagram. Replies must be sent
+   * to that address, with {@code machinePort} as the port.
+   *
+   * @param machinePort the local port from which the relay sent the datagram
+   * @return the task's address, or null if no relay uses that port
    */
   @Nullable Ip sender(int machinePort);
 }

@@ -34,8 +34,9 @@ final class JvmShell {
   }
 
   /**
-   * Returns the name of the command in {@code words} if neither the shell nor the image provides
-   * it. For {@code sh -c}, the commands of the given line are checked instead.
+   * Returns the name of the command that {@code words} would run, if neither the built-in shell nor
+   * the image provides that command. For {@code sh -c LINE}, returns the first such command in
+   * {@code LINE}.
    */
   static Optional<String> firstUnknown(List<String> words, Set<String> commands) {
     if (words.isEmpty() || commands.contains(words.get(0))) {

@@ -16,17 +16,17 @@ public interface LeaderLink {
   CompletableFuture<Outcome> send(Write write, Duration limit);
 
   /**
-   * The changes that a request made to a follower's copy of the state, which the follower asks the
-   * leader to commit.
+   * A write that a follower asks the leader to commit. The follower has run a request on its own
+   * copy of the state, and sends the resulting changes.
    *
    * @param base the revision of the state on which the request ran
-   * @param expected for each put and then each delete, the version of the object that it replaces,
-   *     or 0 if there is none
+   * @param expected the version that each changed object had before the request, or 0 if the object
+   *     did not exist. The versions for the puts come first, followed by those for the deletes
    * @param number the id of this write, which stays the same when the write is sent again
-   * @param premises everything that an application's transaction has read, or null for any other
-   *     request
-   * @param reads the queries that the request has made on the follower's replica; empty from a
-   *     manager of version 0.4.0
+   * @param premises everything that the request has read if it is an application's transaction, or
+   *     null for any other request
+   * @param reads the queries that the request has made on the follower's copy of the state. The
+   *     list is empty if the follower runs version 0.4.0
    */
   record Write(
       long base,

@@ -7,13 +7,16 @@ import io.swarm4j.time.internal.MonotonicTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a request may run again after it has not found its {@linkplain RequestReceipts
- * receipt}, the stored record that it was applied. One instance belongs to one request and all its
- * retries. This class is thread-safe.
+ * Decides whether a request can be retried without the risk of applying it twice. One instance
+ * belongs to one request and all its retries. This class is thread-safe.
  *
- * <p>A missing receipt normally proves nothing if receipts of that age have been deleted. Leaders
- * below feature level 5 delete receipts without recording how far they have deleted. In such a
- * swarm, the guard trusts a missing receipt only for as long as those leaders keep receipts.
+ * <p>A request that commits stores a {@linkplain RequestReceipts receipt}, which its retries look
+ * for. Old receipts are deleted, so a missing receipt proves that the request has not committed
+ * only if no receipts of that age have been deleted.
+ *
+ * <p>Leaders normally record up to which revision they have deleted receipts, but leaders below
+ * feature level 5 do not. In such a swarm, the guard trusts a missing receipt only for as long as
+ * those leaders keep receipts.
  */
 public final class RetryGuard {
   private final Time time;

@@ -8,11 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Defines the label that marks a service whose compose file was read with Docker Compose semantics
- * instead of swarm semantics. The label enables behavior for which a spec has no field.
+ * Defines the label that marks a service as following Docker Compose semantics instead of swarm
+ * semantics. A service gets the label when its compose file is read with those semantics. The label
+ * enables behavior for which a spec has no field.
  *
  * <p>A task of such a service is not stopped for being unhealthy, and does not have to open all its
- * ports. It shares volumes and names in the way that containers on one machine do.
+ * ports. The tasks share volumes and find each other by name as if they were containers on one
+ * machine.
  */
 public final class ComposeProject {
   /**
@@ -31,8 +33,9 @@ public final class ComposeProject {
   public static final String RESTART_UNSET = "restart-unset";
 
   /**
-   * The label value for a service in a test whose compose file specifies no restart policy. Its
-   * tasks are replaced only if they are killed, as an injected fault does.
+   * The value of {@link #LABEL} for a service that runs in a test and has no restart policy in its
+   * compose file. A task of such a service is replaced only if it is killed, for example by an
+   * injected fault.
    */
   public static final String RESTART_KILLED = "restart-killed";
 

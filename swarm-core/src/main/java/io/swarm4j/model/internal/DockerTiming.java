@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The node timeouts that follow those of Docker. They apply unless the swarm is configured with a
- * failover time, a limit on how long work may take to move off a lost node.
+ * The timeouts for nodes, modeled on those of Docker. They apply unless the swarm is configured
+ * with a failover time. The failover time limits how long it may take to move work off a lost node.
  *
  * @param heartbeat the heartbeat period. The actual interval between two heartbeats varies by a
  *     tenth

@@ -5,14 +5,19 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Describes leases that nodes may still hold although the current state does not account for them.
- * The leader must let these leases expire before it starts fenced tasks.
+ * Describes leases that nodes may still hold, but that the current state does not show. A lease is
+ * a node's time-limited permission to run a fenced task. The leader must let these leases expire
+ * before it starts fenced tasks.
  *
- * <p>The value is encoded in {@link Cluster#longerBeatsUntil}, so that every version can read it.
- * The remaining time is the difference between that instant and the cluster's last update. This
- * difference is reliable because one clock produced both timestamps at the same moment. An instant
- * before 1970 marks a recovered state, and the remaining time is then its distance from the last
- * second of 1969.
+ * <p>Both components are encoded in the instant {@link Cluster#longerBeatsUntil}, so that every
+ * version of this library can read the stored value. The encoding is as follows:
+ *
+ * <ul>
+ *   <li>Normally, {@code remaining} is the time from the cluster's last update to that instant. The
+ *       difference is reliable because one clock produced both timestamps at the same moment.
+ *   <li>An instant before 1970 means that {@code recovered} is true. {@code remaining} is then the
+ *       time from that instant to the last second of 1969.
+ * </ul>
  *
  * @param remaining how long a node may still use an earlier, longer heartbeat period or failover
  *     time

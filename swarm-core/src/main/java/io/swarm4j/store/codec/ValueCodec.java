@@ -12,12 +12,13 @@ abstract class ValueCodec {
   abstract Object read(Input in);
 
   /**
-   * Converts a value to a form that readers at the given feature level support. Returns the value
+   * Converts a value so that nodes with the given feature level can read it. A feature level
+   * identifies the kinds of data that a version of this library understands. Returns the value
    * itself if it needs no conversion.
    *
-   * @param known a previous version that is already valid at that level, or null; parts that it
-   *     shares with {@code value} are skipped
-   * @throws Newer.Failure if a part of the value has no older equivalent
+   * @param known an earlier version of the value that is already valid at that level, or null. The
+   *     parts that {@code value} shares with it are not checked again
+   * @throws Newer.Failure if a part of the value cannot be expressed at that level
    */
   Object atLevel(Object value, @Nullable Object known, int level) {
     return value;

@@ -52,7 +52,8 @@ public final class HistoryRoom {
       return attempt.write(state);
     } catch (IOException | RuntimeException failed) {
       T written =
-          // If this attempt fails too, the history was not the cause, and the exception propagates.
+          // Retries without the change history. If the retry also fails, the history was not the
+          // cause, and the exception propagates.
           attempt.write(StoredHistory.forgotten(state));
       LOG.warn(
           "the swarm's change history could not be written to the snapshot and will not survive a"

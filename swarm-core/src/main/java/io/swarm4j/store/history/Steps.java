@@ -53,7 +53,10 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     return sum;
   }
 
-  /** Unpacks the individual commits, oldest first. */
+  /**
+   * Decodes this compact form of the change history into one {@code Step} for each commit, oldest
+   * first.
+   */
   List<Step> each() {
     List<Step> steps = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(heads); in.hasRemaining(); ) {

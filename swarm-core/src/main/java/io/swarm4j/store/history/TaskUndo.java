@@ -18,8 +18,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes a change that a group of tasks has in common, such as the same state transition. The data
- * that differs between the tasks is stored separately, with a fixed number of bytes per task.
+ * Undoes one kind of change, such as a particular state transition, for all tasks that underwent
+ * it. An instance holds only what these tasks have in common. The data of the individual tasks is
+ * stored separately, with a fixed number of bytes per task.
  */
 sealed interface TaskUndo {
 

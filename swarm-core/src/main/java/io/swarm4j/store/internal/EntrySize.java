@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class EntrySize {
 
   /**
-   * Maximum encoded size of the objects in one entry, in bytes. The log accepts 8 MiB, and the
-   * difference is reserved for follow-up writes.
+   * The maximum encoded size of the objects in one log entry, in bytes. The log accepts entries of
+   * 8 MiB. The remaining 256 KiB are reserved for follow-up writes in the same entry.
    */
   public static final int MAX_BYTES = (8 << 20) - (256 << 10);
 

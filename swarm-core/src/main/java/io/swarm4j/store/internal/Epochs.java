@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts a new range of revisions (an epoch) for a state that has lost its latest changes in a
- * restore or recovery.
+ * Advances the revision of a state that has lost its latest changes in a restore or recovery, so
+ * that no revision is used twice. The new range of revisions is called an epoch.
  *
- * <p>Nodes, clients and fenced resources still remember the lost revisions as watch positions,
- * object versions and fencing tokens. The epoch is therefore part of the revision, as in
- * ZooKeeper's transaction ids. The revision jumps to the number of microseconds since 1970. No
- * swarm commits a million times per second, so this is higher than every lost revision, even if the
- * same backup was restored before.
+ * <p>Nodes, clients and external resources still remember the lost revisions as watch positions,
+ * object versions and fencing tokens. New revisions must be higher than those, so the epoch is part
+ * of the revision, as in ZooKeeper's transaction ids. The revision jumps to the number of
+ * microseconds since 1970. No swarm commits a million times per second, so this number is higher
+ * than every lost revision, even if the same backup was restored before.
  *
  * <p>All comparisons of revisions thus remain valid across the restore, in nodes of every version.
  * The numbers stay below 2<sup>53</sup>, so JSON parsers represent them exactly.

@@ -94,8 +94,8 @@ public record ReadKey(
   }
 
   /**
-   * Runs the query, and returns a hash of the ids and versions of the objects that it finds. For
-   * the same state, the hash is the same on every manager.
+   * Runs the query that this key describes, and returns a hash of the ids and versions of the
+   * objects that it finds. For the same state, the hash is the same on every manager.
    */
   public long digestIn(StoreTransaction whole) {
     long digest = 0;

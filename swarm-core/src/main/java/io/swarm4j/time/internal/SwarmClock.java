@@ -53,8 +53,9 @@ public final class SwarmClock implements Loop {
   private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
   /**
-   * The largest difference between the managers' clocks that is tolerated without a warning. A
-   * smaller difference delays scheduled jobs so little that their runs do not count as late.
+   * The largest difference between the managers' clocks that is tolerated without a warning.
+   * Scheduled jobs wait for the slower clock, but a delay up to this length does not make their
+   * runs count as late.
    */
   private static final Duration MAX_DISAGREEMENT = Duration.ofMinutes(1);
 
@@ -68,8 +69,9 @@ public final class SwarmClock implements Loop {
   private final Map<Object, RemoteClock> managers = new HashMap<>();
 
   /**
-   * The last clock reading of each manager, expressed as the time that its clock showed when the
-   * local monotonic clock was at zero. A delayed message makes this value too early.
+   * The last wall-clock reading from each manager. To make the readings comparable, each is
+   * converted to the time that the manager's clock showed when the local monotonic clock was at
+   * zero. The value is too early if the message with the reading was delayed.
    */
   private final Map<Object, Instant> lastReadings = new HashMap<>();
 
@@ -80,8 +82,8 @@ public final class SwarmClock implements Loop {
   private boolean warned;
 
   /**
-   * The swarm's time at the moment when the local monotonic clock was at zero, or null if this
-   * manager uses its own wall clock.
+   * The base from which the swarm's time is computed, by adding the reading of the local monotonic
+   * clock. Null if this manager uses its own wall clock.
    */
   private volatile @Nullable Instant origin;
 

@@ -125,8 +125,8 @@ final class TaskBook {
     Service service = tx.service(task.serviceId());
     ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
     if (service == null || spec == null) {
-      // Skips a task whose service or spec version is gone, because the task is about to be
-      // deleted.
+      // Allocates nothing for a task whose service or spec version no longer exists, because the
+      // task is about to be deleted.
       return null;
     }
     Shortage shortage = tryAllocate(tx, task, service, spec);

@@ -37,7 +37,7 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   static Wishes ofTask(
       State state, ServiceSpec spec, @Nullable NetworkId ingress, boolean everyTask) {
     boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
-    // Any published port requires an address, including a port in host mode.
+    // A task needs an IP address if its service publishes any port, even a port in host mode.
     boolean needsAddress = everyTask || !spec.endpoint().ports().isEmpty();
     boolean alone = needsAddress && ingress != null && spec.task().networks().isEmpty();
     return of(state, spec, published || alone ? ingress : null);
@@ -79,8 +79,8 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /**
-   * Returns a copy that also contains the network {@code further}, keeping the ingress network
-   * last.
+   * Returns a copy of this list of networks with one network added. The ingress network stays last
+   * in the list.
    *
    * @param further the network to add, which may be the ingress network itself; null to add nothing
    */

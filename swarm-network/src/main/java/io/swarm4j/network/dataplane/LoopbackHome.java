@@ -24,9 +24,10 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
   private @Nullable AddressPlan plan;
 
   /**
-   * Creates an instance that has not leased any addresses yet.
+   * Creates an instance that has not leased any loopback addresses yet.
    *
-   * @param time supplies the random number that selects the block for a new swarm
+   * @param time supplies the random number that selects the block of loopback addresses for a new
+   *     swarm
    */
   public LoopbackHome(Time time) {
     this.time = time;

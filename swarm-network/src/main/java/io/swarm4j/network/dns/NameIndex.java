@@ -53,11 +53,12 @@ final class NameIndex {
   }
 
   /**
-   * Returns the index for {@code state}, reusing the content of {@code last} if no service or
-   * network has changed.
+   * Returns the index of the DNS names in {@code state}. The content of the previous index {@code
+   * last} is reused if no service or network has changed.
    *
-   * @param routed whether to build the index for router services, which contains only the services
-   *     of named scopes, as {@code <service>.<scope>} on the ingress network
+   * @param routed whether to build the index for routers, which are services such as reverse
+   *     proxies that may reach the tasks of all tenants. That index contains only the tenants'
+   *     services, under the name {@code <service>.<scope>} on the ingress network
    */
   static NameIndex of(State state, @Nullable NameIndex last, boolean routed) {
     if (last != null

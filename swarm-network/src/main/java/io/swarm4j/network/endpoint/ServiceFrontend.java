@@ -45,7 +45,7 @@ public record ServiceFrontend(
      * node.
      */
     HOST,
-    /** One port of a virtual address, on which at least one task listens. */
+    /** One port of the service's virtual IP address. At least one task listens on that port. */
     VIRTUAL,
     /**
      * All ports of a service's virtual IP address. This kind is for load balancers that choose a

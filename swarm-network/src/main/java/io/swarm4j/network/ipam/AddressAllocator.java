@@ -200,7 +200,8 @@ public final class AddressAllocator {
   private @Nullable AddressPool poolOf(NetworkId network, Ip ip) {
     List<AddressPool> pools = pools(network);
     if (pools.size() == 1) {
-      // The pool checks its own bounds, so the subnet need not be compared here.
+      // Returns the only pool without checking that its subnet contains the address, because the
+      // pool makes that check itself.
       return pools.get(0);
     }
     for (AddressPool pool : pools) {

@@ -472,8 +472,8 @@ final class ProxySession {
     if (from.outputEnded()) {
       close(false);
     } else {
-      // Stops watching for reads only in this branch, because it costs a system call and the other
-      // branch closes the socket anyway.
+      // Stops watching the socket for reads. This costs a system call, so it is not done above,
+      // where the socket is closed anyway.
       from.ignore(Watch.READ);
       to.shutdownOutput();
     }

@@ -73,7 +73,10 @@ final class CountingWriter implements Runnable {
     unknown = 0;
   }
 
-  /** Increments the counter one last time, to check its final value. */
+  /**
+   * Increments the counter in the swarm one last time, and checks the new value for lost or
+   * duplicated increments.
+   */
   void checkEnd(BenchProcess any) {
     check(Long.parseLong(any.get("increment " + counter)));
   }

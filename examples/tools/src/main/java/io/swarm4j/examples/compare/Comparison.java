@@ -38,7 +38,8 @@ final class Comparison {
   }
 
   /**
-   * The differences between the two swarms after one command.
+   * The differences between Docker's swarm and Swarm4J's swarm after both have run the same
+   * command.
    *
    * @param step the index of the command in its sequence
    */

@@ -259,9 +259,10 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Performs {@code action} during a member's fault, and waits until the fault should end. A third
-   * of the faults end at a random moment within the failover time (the configured time within which
-   * work moves off a lost node). The others last until the member's work runs elsewhere.
+   * Performs {@code action} while a member is faulty, and then waits until it is time to end the
+   * fault. In a third of the calls, the wait has a random length below the configured failover
+   * time. In the other calls, it lasts until other members have taken over the faulty member's
+   * work.
    *
    * @param listens whether the faulty member still accepts commands on its standard input
    * @return a description of the outcome

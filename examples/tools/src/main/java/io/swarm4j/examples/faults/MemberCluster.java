@@ -172,8 +172,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the first of a block of free ports, with two for each member. The block lies below the
-   * ephemeral port range.
+   * Finds a range of consecutive free ports, with two ports for each member, and returns the lowest
+   * port. The range lies below the ephemeral ports.
    */
   private static int freePorts() {
     while (true) {

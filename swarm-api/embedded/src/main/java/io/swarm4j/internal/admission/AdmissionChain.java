@@ -88,8 +88,9 @@ public final class AdmissionChain implements AutoCloseable {
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
   /**
-   * The results of forwarded writes, keyed by write number, so that a write that a follower resends
-   * is not processed twice.
+   * The pending results of the writes that followers have forwarded to this leader, by the id of
+   * the write. If a follower resends a write, it gets the same result, and the write is not
+   * processed twice.
    */
   private final Map<Long, CompletableFuture<Outcome>> answers = new ConcurrentHashMap<>();
 

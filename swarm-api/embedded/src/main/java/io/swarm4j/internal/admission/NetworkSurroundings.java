@@ -52,8 +52,9 @@ public record NetworkSurroundings(
       notCarried(spec, faults);
     }
     if (!planes.isEmpty() && !state.confinedTo().isEmpty() && !spec.pools().isEmpty()) {
-      // Rejects a subnet that a tenant has chosen. Nodes take an address in that subnet for
-      // themselves, and no other tenant could then use the address.
+      // Rejects a tenant's network that specifies its own subnet. Nodes take an address in every
+      // network's subnet for themselves, so the tenant could make an address unusable for all other
+      // tenants.
       faults.add(
           new Fault(
               Fault.Code.UNSUPPORTED,
@@ -81,7 +82,10 @@ public record NetworkSurroundings(
     return faults.isEmpty() && state.confinedTo().isEmpty() ? spec : spec.withPools(List.of());
   }
 
-  /** Returns the warning for a network that gets a different subnet than its spec requested. */
+  /**
+   * Returns the warning that a network cannot have the subnet in its spec, and gets the next free
+   * subnet instead.
+   */
   public static String otherSubnet(State state, NetworkSpec wanted) {
     return "network "
         + wanted.name()

@@ -65,8 +65,8 @@ public final class Readmission {
         || (made instanceof Node after
             && present instanceof Node before
             && after.role() == before.role()
-            // A request that changes a node's role is never accepted here and must run again,
-            // because it depends on the quorum.
+            // Returns false for a change of a node's role, so that the request runs again. Whether
+            // such a change is allowed depends on the quorum.
             && after.spec().role() == before.spec().role());
   }
 

@@ -20,11 +20,13 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The built-in admission hook for untrusted specs. It adds default resource limits and the scope's
- * node constraints to each service, and checks every spec with {@link RestrictedFields}.
+ * The built-in admission hook for specs from untrusted users. It adds default resource limits to
+ * each service, and the node constraints that are configured for the service's scope. It then
+ * checks every spec with {@link RestrictedFields}.
  *
- * @param opened the paths of the fields that may have any value
- * @param isolates whether tasks must run in containers
+ * @param opened the paths of the spec fields that are exempt from the restrictions, and may have
+ *     any value
+ * @param isolates whether a service is rejected unless its tasks run in containers
  */
 public record RestrictedProfile(
     boolean inDefaultScope,

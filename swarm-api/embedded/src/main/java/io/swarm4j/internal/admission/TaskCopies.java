@@ -97,9 +97,10 @@ final class TaskCopies {
   }
 
   /**
-   * Returns the spec versions from which the swarm can start tasks without a further request. These
-   * are the current version, the version that keeps running while an update is on hold, and the
-   * target of an automatic rollback.
+   * Returns the versions of the service's spec from which the swarm may start tasks without any
+   * further action by a user. These are the current version, the version that keeps running while
+   * an update is on hold, and the version to which a failed update would be rolled back
+   * automatically.
    */
   private static LongStream versionsToCome(Service service) {
     Hold hold = service.hold();

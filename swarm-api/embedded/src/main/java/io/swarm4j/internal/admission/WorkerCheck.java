@@ -28,9 +28,9 @@ public final class WorkerCheck {
   }
 
   /**
-   * Rejects a spec that changes a protected field of a declared worker (a singleton, shard or job
-   * that the application declares in code), or that turns an ordinary service into a declared
-   * worker.
+   * Rejects a spec that changes a protected field of a declared worker, or that turns an ordinary
+   * service into a declared worker. A declared worker is a singleton, shard or job that the
+   * application declares in code.
    */
   public static void keeps(@Nullable ServiceSpec before, ServiceSpec after) {
     if (before == null || !WorkerLabels.isWorker(before)) {

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
 
   /**
-   * Computes the spec that results from applying {@code asked} to an existing service.
+   * Computes the spec to store when a user applies the spec {@code asked} to the existing service
+   * {@code present}.
    *
-   * @param retries whether to start the update again even if an update to this spec was previously
+   * @param retries whether to start the update even if an earlier update to the same spec was
    *     aborted or rolled back
    */
   static AppliedSpec of(

@@ -43,15 +43,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts one run of a job, and waits for its result.
+ * Starts one run of a job, and waits for its result. An instance represents one call of the job by
+ * the application.
  *
- * <p>The call's request starts the run, or adds the call to the job's {@link CallQueue}. In both
- * cases it stores a {@linkplain RequestReceipts record that the request was applied}, so a request
- * whose answer was lost can be repeated safely.
+ * <p>The call submits a request that starts the run, or adds the call to the job's {@link
+ * CallQueue}. In both cases the request stores a {@linkplain RequestReceipts record that it was
+ * applied}, so it can be repeated safely if its response is lost.
  *
- * <p>The run carries the id of the call. The call looks for its run in every commit, because a busy
- * job keeps its runs only briefly. If this manager skipped the run by catching up from a snapshot,
- * the call fails and does not start another run.
+ * <p>The run is marked with the id of the call. The call checks every commit for that run, because
+ * a busy job keeps its runs only briefly. A manager that catches up from a snapshot does not see
+ * every commit and can miss the run. The call then fails, and does not start another run.
  *
  * <p>The state of a call is confined to the event loop that runs the swarm's watches. Its requests
  * run on a manager's loop.

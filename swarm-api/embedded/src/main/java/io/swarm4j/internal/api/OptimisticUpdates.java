@@ -112,11 +112,12 @@ public final class OptimisticUpdates {
   }
 
   /**
-   * Applies the user's update function to the spec {@code seen}, and returns a request that stores
-   * the changed spec.
+   * Calls the user's update function with the spec {@code seen}, and returns a request that stores
+   * the function's result.
    *
-   * <p>If the function throws an exception, the returned request rethrows it. The exception
-   * therefore reaches the caller only if {@code seen} is still the current spec.
+   * <p>If the function throws an exception, the returned request throws it later. The request runs
+   * only if {@code seen} is still the current spec, so the caller never sees an exception that an
+   * outdated spec has caused.
    */
   private static <S, T> CompletionStage<Function<Transaction, T>> request(
       Update<S, T> update, @Nullable S seen, UpdateCall call) {

@@ -32,10 +32,12 @@ public final class DataDirectories {
   private DataDirectories() {}
 
   /**
-   * Checks that a directory contains neither partial state of a swarm nor the state of a different
-   * kind of swarm.
+   * Checks that a data directory contains no files of a swarm. Call this method when the expected
+   * state was not found in the directory. Any such files are then either incomplete state or the
+   * state of a different kind of swarm.
    *
-   * @param sought a description of the state that was not found, such as "log of a swarm"
+   * @param sought a description of the expected state for the error message, such as "log of a
+   *     swarm"
    * @throws StorageException if such files exist; the message lists the files and the remedy
    */
   public static void requireNoState(Path directory, String sought) {

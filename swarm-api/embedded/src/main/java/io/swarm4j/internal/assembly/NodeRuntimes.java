@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFactory {
 
   /**
-   * Returns a factory that combines a node's primary runtime with the added runtimes, or {@code
-   * first} itself if none were added.
+   * Returns a factory whose nodes have both the primary runtime {@code first} and the runtimes in
+   * {@code added}. Returns {@code first} itself if {@code added} is empty.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if there are several runtimes and one of them has
-   *     its own data plane
+   * @throws io.swarm4j.model.InvalidSpecException if there are several runtimes and one of them
+   *     brings its own data plane instead of using that of the swarm
    */
   public static RuntimeFactory of(RuntimeFactory first, List<RuntimeFactory> added) {
     if (added.isEmpty()) {

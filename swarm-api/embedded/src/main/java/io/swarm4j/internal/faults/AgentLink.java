@@ -107,7 +107,9 @@ final class AgentLink implements Managers.Link {
           if (established) {
             up.send(this::end);
           } else if (!over) {
-            end(); // No handshake has succeeded, so the manager need not be notified of the close.
+            // Closes the link at once without notifying the manager, because the handshake with the
+            // manager has not succeeded.
+            end();
           }
         });
   }

@@ -11,8 +11,8 @@ final class Rule {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   /**
-   * The maximum idle time that a bandwidth limit credits to the next transfer, to compensate for
-   * timers that fire late.
+   * How far in the past a transfer may be scheduled to start under a bandwidth limit. This lets the
+   * transfer make up for time that was lost because a timer fired late.
    */
   private static final Duration TIMER_SLACK = Duration.ofMillis(5);
 

@@ -19,7 +19,9 @@ public final class DrainAuthors {
   private final List<HistoryEntry> newestFirst;
 
   /**
-   * Maps each drain cause to the indexes of the history entries that still lack the drain's author.
+   * The history entries that a node drain caused, and that do not yet name the user who drained the
+   * node. The key is the text of the cause, such as {@code node w1 is drained}, and the value lists
+   * indexes into {@code newestFirst}.
    */
   private final Map<String, List<Integer>> nameless = new HashMap<>();
 

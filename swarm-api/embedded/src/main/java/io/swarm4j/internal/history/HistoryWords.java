@@ -185,8 +185,8 @@ public final class HistoryWords {
               : Sentences.verb(is.state(), true);
       part = is.state().isAfter(TaskState.ASSIGNED) ? host(is.nodeId()) : "orchestrator";
     } else if (isGivenUp(was, is)) {
-      // Records the change as the task losing its node, because the task's state on the lost node
-      // is unknown.
+      // Describes the event as a change of the task's node to none. The node was lost, so the
+      // task's actual state is unknown.
       fields.add(new FieldChange("node", host(is.nodeId()), null));
       text = "is being replaced";
       part = "orchestrator";

@@ -264,8 +264,9 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Returns a problem for each published port that cannot be opened because this machine has no
-   * separate loopback addresses for its node processes.
+   * Reports every published port as a problem. This is for nodes that run as separate processes on
+   * one machine. Each such node needs its own loopback address to open the ports, and this machine
+   * does not provide those addresses.
    */
   private static List<PortProblem> withoutAddresses(View view) {
     return EndpointTable.of(view).frontends().stream()

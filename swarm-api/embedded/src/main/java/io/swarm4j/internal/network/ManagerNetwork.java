@@ -20,15 +20,15 @@ public interface ManagerNetwork extends NetworkAccess, AutoCloseable {
   Duration FOLLOWED_AFTER = Duration.ofMillis(250);
 
   /**
-   * The time per recipient node for which the leader batches further network changes after it has
-   * sent an update.
+   * Determines how long the leader collects further network changes after it has sent an update.
+   * The pause is this duration multiplied by the number of nodes that received the update.
    */
   Duration PAUSE_PER_NODE = Duration.ofNanos(200_000);
 
   /**
-   * Returns the additional time after which the last node of a large swarm is assumed to have
-   * received a network change. It consists of the pause in which the leader batches changes, and
-   * the same time again for sending.
+   * Returns the extra time to allow for a network change to reach every node, which grows with the
+   * number of nodes. One half covers the pause in which the leader collects changes, and the other
+   * half covers sending them.
    */
   static Duration fanOut(State state) {
     return PAUSE_PER_NODE.multipliedBy(2L * state.nodes().size());

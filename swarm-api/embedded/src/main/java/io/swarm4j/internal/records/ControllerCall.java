@@ -119,7 +119,9 @@ public final class ControllerCall {
     } catch (Throwable failure) {
       result.completeExceptionally(failure);
       if (virtual != null && failure instanceof AssertionError broken) {
-        throw broken; // Rethrows an assertion error under virtual time, so that it fails the test.
+        // In a simulation with virtual time, rethrows the controller's assertion error so that the
+        // test fails.
+        throw broken;
       }
     }
   }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControllerHost implements Controller.Registration {
   /**
-   * The interval for checking the leadership. Polling is needed because the manager behind a host
-   * can be replaced. Safety does not depend on the interval, because each commit checks the
-   * leadership itself.
+   * How often to check whether the manager in this process is the leader. Polling is needed because
+   * this process can replace its manager with a new instance. Safety does not depend on the
+   * interval, because each commit checks the leadership itself.
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 

@@ -148,8 +148,9 @@ final class Draft {
   }
 
   /**
-   * Records a step without counting it against the transaction's limits. Callers use this for a
-   * step that supplements an earlier write.
+   * Records a write to run at commit time, without counting it against the transaction's limits on
+   * the number and size of writes. Use this method to supplement an earlier write, for example to
+   * set the owner of the written object.
    */
   void amend(Premise.Key target, Step step) {
     requireOpen();
@@ -164,9 +165,9 @@ final class Draft {
   }
 
   /**
-   * Adds an object to those whose versions must still be unchanged when the leader commits a
-   * transaction that a follower has run. A leader that runs an earlier version of this library
-   * checks these versions too.
+   * Makes the commit depend on the version of an object. If a follower has run the transaction, the
+   * leader commits it only if that version is unchanged. Leaders that run an earlier release of
+   * this library also make this check.
    */
   void restsOn(Premise.Key object) {
     targets.add(object);

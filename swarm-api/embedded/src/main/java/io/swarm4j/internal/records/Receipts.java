@@ -61,8 +61,8 @@ public final class Receipts implements Reconciler {
   private int count;
 
   /**
-   * The highest revision of any receipt (the stored record that a transaction was committed) that
-   * this leader has deleted.
+   * The highest revision among the receipts that this leader has deleted. A receipt is the stored
+   * record that a transaction was committed.
    */
   private long deletedUpTo;
 

@@ -139,9 +139,10 @@ public final class DeclaredServices implements Reconciler {
             .filter(service -> WorkerLabels.isWorker(service.spec()))
             .toList();
     inUse = !decoded.isEmpty() || !workers.isEmpty();
-    // Creates and removes the services of singletons, shards and jobs only after all joining nodes
-    // have reported their declarations. Nodes that start together then get equal shares of the
-    // tasks, and the services survive when one node replaces another.
+    // Checks whether every joining node has reported the singletons, shards and jobs that its
+    // application declares. Their services are created and removed only after that. Nodes that
+    // start together thus get equal shares of the tasks, and the services survive when one node
+    // replaces another.
     boolean complete = tx.nodes().stream().noneMatch(DeclaredServices::isAwaited);
     boolean understood = decoded.values().stream().allMatch(Optional::isPresent);
     for (Service worker : workers) {

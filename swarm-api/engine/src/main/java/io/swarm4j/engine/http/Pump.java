@@ -47,8 +47,8 @@ final class Pump extends ChannelInboundHandlerAdapter {
     Channel to = target;
     if (!(message instanceof ByteBuf bytes)) {
       ReferenceCountUtil.release(
-          // Discards a leftover of the decoded request head, because the head is forwarded
-          // separately.
+          // Discards an object that the HTTP decoder has left over from the request line and
+          // headers. Those are forwarded separately.
           message);
     } else if (to == null) {
       early.add(bytes);

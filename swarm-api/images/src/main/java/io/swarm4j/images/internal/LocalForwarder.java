@@ -11,11 +11,12 @@ import java.nio.channels.AsynchronousSocketChannel;
 import java.nio.channels.CompletionHandler;
 
 /**
- * Forwards a port of a Kafka task to one of its listeners.
+ * Forwards connections from a port inside a Kafka task to one of the broker's listeners.
  *
- * <p>A broker that advertises {@code localhost:9092} calls itself at that address, and so do the
- * tools in its health check. If a test has moved that port, they call the new number inside the
- * task.
+ * <p>A test may publish a free port in place of a fixed port such as 9092, and the broker then
+ * advertises {@code localhost} with the free port. The broker connects to its own advertised
+ * address, and so do the tools in its health check. The free port must therefore also be open
+ * inside the task.
  */
 final class LocalForwarder {
   private LocalForwarder() {}

@@ -61,8 +61,9 @@ public final class MysqlStandIn implements StandIn {
                             + " `brew install mariadb`, or put the folder of mysqld or mariadbd on"
                             + " the PATH"));
     boolean maria = binary.endsWith("mariadbd");
-    // Appends a dot to the folder, so that the real client is called as /usr/bin/./mysql. The plain
-    // path /usr/bin/mysql would be replaced by the image's command with that path.
+    // Appends "." to the folder, so that the installed client is called as /usr/bin/./mysql. This
+    // image defines its own command /usr/bin/mysql, which would run instead if the plain path were
+    // used.
     Path bin = binary.resolveSibling("../bin").normalize().resolve(".");
     String product = maria ? "MariaDB" : "MySQL";
     String sentence = StandIn.announce(product, StandIn.versionOf(binary), repository, tag);

@@ -422,9 +422,11 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /**
-   * Returns a stage that completes once this manager has applied all committed entries. The stage
-   * fails if neither this nor another manager is the leader. That check is needed because the only
-   * manager of a swarm answers its own read barrier even while it is still replaying its log.
+   * Returns a stage that completes once this manager has applied all committed entries.
+   *
+   * <p>The method waits for the log's read barrier, and then fails the stage if no manager is the
+   * leader. The barrier alone is not enough. In a swarm with a single manager, it completes even
+   * while that manager is still replaying its log.
    */
   private CompletionStage<Void> barrier() {
     return group
@@ -652,8 +654,8 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /**
-   * Authorizes incoming calls from this manager's replica of the state, and reports whether this
-   * manager can serve them.
+   * Decides whether the node that makes an incoming call is authorized, by looking the node up in
+   * this manager's copy of the state. Also reports whether this manager can serve calls.
    */
   private final class Standing implements AuthInterceptor.Membership {
 

@@ -34,10 +34,10 @@ public final class WorkerPart implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Creates the local API without starting any work.
+   * Creates the API through which callers on this node reach its own tasks. No work is started yet.
    *
    * @param facade creates the {@link Host} for the node's own tasks when it is first needed
-   * @param loop schedules the retries of failed calls
+   * @param loop schedules the retries of failed calls to the leader
    */
   WorkerPart(Supplier<Host> facade, Loop loop, LeaderCalls calls) {
     this.facade = facade;

@@ -21,8 +21,9 @@ public interface TaskExtension extends AutoCloseable {
   TaskExtension NONE = new TaskExtension() {};
 
   /**
-   * Returns whether the program resolves swarm names and maps ports itself. If it does, the runtime
-   * does not rewrite host names and ports in the program's arguments and variables.
+   * Returns whether the program itself translates the swarm's host names and ports to those of this
+   * machine. If it does, the runtime does not rewrite host names and ports in the program's
+   * arguments and environment variables.
    */
   default boolean hasOwnNetwork() {
     return false;

@@ -49,8 +49,9 @@ final class TaskNetwork {
   private final Map<Ip, String> names = new ConcurrentHashMap<>();
 
   /**
-   * The addresses of the tasks that are currently connecting to this task, keyed by source port.
-   * Used only if all tasks share 127.0.0.1.
+   * Maps the source port of each connection that another task is opening to this task to the
+   * address of that other task. The map is used only if all tasks share 127.0.0.1, where the source
+   * address does not identify the caller.
    */
   private final Map<Integer, Ip> callers = new ConcurrentHashMap<>();
 

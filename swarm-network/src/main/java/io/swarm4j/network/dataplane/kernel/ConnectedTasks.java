@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectedTasks {
   /**
-   * The maximum wait for a task's namespace. It is shorter than the timeout of DNS resolvers, whose
-   * queries are held during the wait.
+   * The maximum time to wait until a task's network namespace is set up. The task's DNS queries are
+   * not answered during the wait, so this time is shorter than the timeout of DNS resolvers.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
@@ -83,8 +83,8 @@ final class ConnectedTasks {
   }
 
   /**
-   * Returns whether the task is ready in a namespace that still exists. A standalone container may
-   * have restarted in a new namespace.
+   * Returns whether the task's network namespace has been set up and still exists. A standalone
+   * container that has restarted has a new namespace.
    */
   private boolean contains(TaskId task) {
     NetworkNamespace namespace = connected.get(task);

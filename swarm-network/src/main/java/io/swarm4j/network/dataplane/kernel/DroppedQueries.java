@@ -30,7 +30,11 @@ final class DroppedQueries {
 
   private DroppedQueries() {}
 
-  /** Returns the nft commands that add the sets and chains to the host's table. */
+  /**
+   * Returns the nft commands that add two sets to the host's table, and the chains that fill them.
+   * The sets record the bridges from which DNS queries arrive, one before the firewall's filter
+   * chains and one after them.
+   */
   static List<String> create() {
     List<String> commands = new ArrayList<>(note(ASKED, BEFORE_FILTERS, 60));
     // Entries in the HEARD set expire one second later than those in the ASKED set. A query that

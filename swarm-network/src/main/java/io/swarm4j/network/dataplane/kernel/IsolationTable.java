@@ -55,9 +55,11 @@ record IsolationTable(Isolation isolation, int port) {
           ANSWER, QUERY, "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept", "drop");
 
   /**
-   * Returns the rules for forwarded packets from a named scope. VXLAN packets are dropped for all
-   * destinations, because nodes accept them at any of their addresses, including NAT addresses that
-   * the swarm does not know. The last two rules block the metadata services of cloud providers.
+   * Returns the nftables rules for the packets that the host forwards from tenants' tasks.
+   *
+   * <p>VXLAN packets are dropped whatever their destination. A list of node addresses would not be
+   * enough, because a node also accepts VXLAN packets at addresses that the swarm does not know,
+   * such as NAT addresses. The last two rules block the metadata services of cloud providers.
    */
   private List<String> leaving() {
     return List.of(

@@ -216,8 +216,9 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Applies the configuration again if the bridge of an overlay network has been deleted or
-   * replaced. Otherwise restores only the routes and the iptables rules.
+   * Repairs the host's network configuration. If the bridge of an overlay network has been deleted
+   * or replaced, the whole configuration is applied again. If all bridges are intact, only the
+   * routes and the iptables rules are restored.
    */
   CompletionStage<Void> restoreBridges() {
     return onLoop(
@@ -266,8 +267,8 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Removes the swarm's nftables tables from a namespace that no longer has a task, if the
-   * namespace still exists.
+   * Removes the swarm's nftables tables from a network namespace after its last task has been
+   * removed. Does nothing if the namespace no longer exists.
    */
   CompletionStage<Void> vacate(NetworkNamespace namespace) {
     return onLoop(

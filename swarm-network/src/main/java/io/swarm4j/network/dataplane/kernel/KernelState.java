@@ -135,8 +135,8 @@ final class KernelState {
   }
 
   /**
-   * Recreates the IPsec associations that are approaching their packet limit, and returns their
-   * number. See {@link Ipsec#renewWorn}.
+   * Recreates the IPsec security associations that have sent half of the 2^32 packets after which
+   * they would stop sending. Returns how many were recreated. See {@link Ipsec#renewWorn}.
    */
   int renewWornAssociations(KernelConfig inForce) {
     return ipsec.renewWorn(encryption(inForce));
@@ -165,8 +165,8 @@ final class KernelState {
   }
 
   /**
-   * Returns whether the host still has the IPv4 NAT table and, if one is needed, the isolation
-   * table that {@link #replace} created.
+   * Returns whether the host still has the nftables tables that {@link #replace} created. The IPv4
+   * NAT table is always checked. The isolation table is checked only if the configuration needs it.
    */
   boolean hasTables(KernelConfig inForce) {
     List<String> tables = host.run("nft", "list", "tables").lines().map(String::strip).toList();
@@ -255,8 +255,8 @@ final class KernelState {
   private void change(IsolationTable before, IsolationTable after) {
     List<String> changes = before.changesTo(after);
     if (changes.containsAll(IsolationTable.removal())) {
-      // Uses a separate nft process instead of the long-lived session, as for every change that
-      // recreates or deletes a table.
+      // Runs the commands in a separate nft process, because they delete or recreate a table. Such
+      // changes never use the long-lived nft process.
       host.nft(changes);
     } else if (!changes.isEmpty()) {
       session.apply(changes);

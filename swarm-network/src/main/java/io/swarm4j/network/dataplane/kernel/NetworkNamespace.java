@@ -18,7 +18,10 @@ public record NetworkNamespace(String path, String identity) {
   /** The network namespace of this process. */
   public static final NetworkNamespace OWN = new NetworkNamespace("");
 
-  /** Creates an instance for a file that never refers to another namespace. */
+  /**
+   * Creates an instance for a path that always refers to the same namespace. This is not true of a
+   * path that contains a process id, which can be reused.
+   */
   public NetworkNamespace(String path) {
     this(path, "");
   }

@@ -65,9 +65,9 @@ final class PortReservations implements AutoCloseable {
   }
 
   /**
-   * Returns whether a port should be reserved, which requires TCP or UDP and that all of its
-   * targets are on overlay networks. For a task on a network of the Docker Engine, the engine or
-   * the task itself binds the port.
+   * Returns whether the node should bind a published port to keep other programs from using it.
+   * This is the case for a TCP or UDP port whose target tasks are all on overlay networks. If a
+   * task is on a network of the Docker Engine, the engine or the task binds the port itself.
    */
   private static boolean leadsIntoOverlays(PublishedPort port, KernelConfig config) {
     return port.protocol() != Protocol.SCTP

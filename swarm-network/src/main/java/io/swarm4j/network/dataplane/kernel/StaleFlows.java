@@ -33,7 +33,10 @@ final class StaleFlows {
    */
   private static final String OPENED = "opened";
 
-  /** The name of the map from each moved flow to its new connection tracking zone. */
+  /**
+   * The name of the nftables map that holds the new connection tracking zone of each UDP flow that
+   * was moved to another task.
+   */
   private static final String MOVED = "moved";
 
   /** The name of the chain that assigns a new connection tracking zone to a flow. */

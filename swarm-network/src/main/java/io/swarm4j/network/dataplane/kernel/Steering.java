@@ -20,9 +20,11 @@ import java.util.List;
  */
 final class Steering {
   /**
-   * The bit that the swarm uses in packet and connection marks, leaving all other bits unchanged.
-   * In a packet mark, it routes the packet into an overlay network. In a connection mark, it means
-   * that the client has an address within an overlay's subnet but is not on that overlay.
+   * The only bit that the swarm sets in netfilter's packet marks and connection marks.
+   *
+   * <p>In a packet mark, the bit causes the packet to be routed into an overlay network. In a
+   * connection mark, it identifies a client that is outside the overlay networks, but whose address
+   * happens to lie in the subnet of one of them.
    */
   static final String BIT = "0x2000";
 

@@ -152,8 +152,9 @@ final class TaskNamespaces {
   }
 
   /**
-   * Updates the table of each task. Returns the tasks whose tables were created from scratch,
-   * because they are new or their namespace or DNS redirection has changed.
+   * Updates the nftables table in each task's network namespace. The table is created from scratch
+   * if the task is new, or if its namespace or DNS redirection has changed. Returns the tasks for
+   * which this was done.
    */
   private List<LocalTask> changeTables(List<LocalTask> before, List<LocalTask> after) {
     Map<String, LocalTask> old = new LinkedHashMap<>();

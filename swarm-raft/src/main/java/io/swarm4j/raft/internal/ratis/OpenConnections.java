@@ -29,8 +29,8 @@ public final class OpenConnections implements AutoCloseable {
   public interface Wires {
 
     /**
-     * Returns the other followers, from which this member may have to request votes. The list is
-     * empty if this member is the leader.
+     * Returns the members of the Raft group other than this member and the leader. This member
+     * would request their votes in an election. The list is empty if this member is the leader.
      */
     List<String> voters();
 

@@ -64,7 +64,10 @@ public final class QuorumCheck {
     return round;
   }
 
-  /** The terms that the members report for one read. This class is not thread-safe. */
+  /**
+   * Collects the current Raft term of each member, in order to confirm one linearizable read. This
+   * class is not thread-safe.
+   */
   public final class Round {
     private final Map<RaftPeerId, CompletableFuture<Long>> terms = new HashMap<>();
 

@@ -166,9 +166,10 @@ public final class ConnectRoutes {
   }
 
   /**
-   * Disconnects a stopped container from a network that it was created with. A single placeholder
-   * task holds the addresses on all such networks, so this method releases that task and then
-   * reconnects the other networks.
+   * Disconnects a stopped container from one of the networks that it was created with. The
+   * container's addresses on all those networks are reserved together, by a single placeholder
+   * task. This method therefore releases all the addresses, and then connects the container to the
+   * other networks again.
    */
   private void leaveFirstNetworks(ObjectNode container, Network network) {
     Map<Network, JsonNode> others = new LinkedHashMap<>();

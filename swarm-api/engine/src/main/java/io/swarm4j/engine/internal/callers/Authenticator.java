@@ -67,8 +67,9 @@ public record Authenticator(
   }
 
   /**
-   * Wraps an outlet so that only the requests of operators who need no credential are proxied to
-   * the node's container engine.
+   * Restricts which requests are proxied to the node's container engine. The returned {@code
+   * Outlet} proxies a request only if {@code outlet} does and the client needs no credential. Such
+   * a client has full access because of how it is connected, for example through the Unix socket.
    */
   public Outlet guard(Outlet outlet) {
     return new Outlet() {

@@ -46,8 +46,8 @@ final class OpenStreams {
   }
 
   /**
-   * Registers a stream under the credential and caller identity that opened it, until the stream
-   * ends.
+   * Tracks an open stream until it ends, so that {@link #abort} can find it. The grant consists of
+   * the credential with which the stream was opened and the identity of the caller.
    */
   synchronized void add(Grant grant, Sink sink) {
     streams.computeIfAbsent(grant, any -> new HashSet<>()).add(sink);

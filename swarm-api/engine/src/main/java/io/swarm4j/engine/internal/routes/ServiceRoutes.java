@@ -106,8 +106,8 @@ public final class ServiceRoutes {
     body.end();
     return swarm
         .services()
-        // Keeps the image reference as given, because the client resolves the digest itself unless
-        // its user has disabled that.
+        // Stores the image name unchanged, without resolving its tag to a digest. The Docker client
+        // has already resolved the tag, unless its user turned that off.
         .asGiven()
         .createAsync(with(login, spec))
         .thenApply(

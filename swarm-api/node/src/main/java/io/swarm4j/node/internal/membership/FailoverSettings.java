@@ -50,9 +50,10 @@ public final class FailoverSettings implements Reconciler {
   }
 
   /**
-   * Returns the cluster spec with the given failover time, within which tasks move off a lost node.
-   * Returns the unchanged spec if the time is null. Setting a failover time for the first time also
-   * enables rebalancing, so that a returning node gets its share of tasks again.
+   * Returns the cluster spec with the given failover time, or the unchanged spec if the time is
+   * null. The failover time limits how long tasks may take to move off a lost node. If the spec had
+   * no failover time, this method also enables rebalancing, so that a returning node gets its share
+   * of tasks again.
    */
   public static ClusterSpec apply(ClusterSpec spec, @Nullable Duration failover) {
     return failover == null

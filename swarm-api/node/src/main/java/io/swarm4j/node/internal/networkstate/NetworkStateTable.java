@@ -89,8 +89,12 @@ final class NetworkStateTable {
   }
 
   /**
-   * The old and new version of a changed object in the network state. A version is null if the
-   * object does not exist at that point, or no data plane needs it.
+   * The change of one object in the network state.
+   *
+   * @param before the object before the change, or null if it did not exist or no data plane needed
+   *     it
+   * @param after the object after the change, or null if it no longer exists or no data plane needs
+   *     it
    */
   record Update(@Nullable Row before, @Nullable Row after) {
     StoreObject latest() {
@@ -109,8 +113,11 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns the change as one worker node sees it. The worker needs the part {@code former} of
-     * the network state before the update, and the part {@code next} after it.
+     * Returns this update in the form in which one worker node receives it. Each worker receives
+     * only the part of the network state that it needs.
+     *
+     * @param former the part that the worker needed before the update
+     * @param next the part that the worker needs after the update
      */
     Step seenBy(NetworkInterest former, NetworkInterest next) {
       return new Step(

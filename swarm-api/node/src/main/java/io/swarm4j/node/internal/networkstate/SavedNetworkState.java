@@ -68,9 +68,9 @@ public final class SavedNetworkState implements AutoCloseable {
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * The pause between two saves for each saved object, so that a large state is saved less often.
-   * The pause does not depend on the duration of the last write, because writes are slow on a busy
-   * machine, where a crash is most likely.
+   * The pause between two saves is this duration multiplied by the number of saved objects, so that
+   * a large state is saved less often. The pause deliberately ignores how long the last write took.
+   * Writes are slow on a busy machine, and that is where a crash is most likely.
    */
   private static final Duration REST_PER_OBJECT = Duration.ofNanos(200_000);
 

@@ -64,8 +64,8 @@ public final class HostDataPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostDataPlane.class);
 
   /**
-   * How often the network state is checked for changes. The period is shorter than the time that a
-   * client waits for a connection.
+   * How often the network state is checked for changes. The period is shorter than the connect
+   * timeout of a client.
    */
   private static final Duration PERIOD = Duration.ofMillis(100);
 
@@ -222,8 +222,9 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /**
-   * Updates the relay address after the node's addresses have changed. Published ports stay on
-   * their old address until a restart, which {@link #troubles} reports.
+   * Handles a change of the node's IP addresses, by updating the address through which other
+   * machines reach this node's tasks. Published ports stay on the old address until the node
+   * restarts, and {@link #troubles} reports this.
    */
   public void moveTo(NodeSettings settings) {
     address = new HostPort(address(settings), server.port()).toString();

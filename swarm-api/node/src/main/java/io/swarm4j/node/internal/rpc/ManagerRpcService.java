@@ -147,9 +147,9 @@ public record ManagerRpcService(
         || group.isAt(caller, request.raft())) {
       return CompletableFuture.completedFuture(null);
     }
-    // Asks the process at the caller's old address, where the caller's Raft member still responds.
-    // That process is either a duplicate, which is rejected, or the caller itself if its host has
-    // both addresses.
+    // The caller reports a new address, but a Raft member with its identity still responds at the
+    // old one. Asks the process at the old address whether it is the caller, whose host may have
+    // both addresses. If it is another process, the call is rejected as a duplicate.
     return peers
         .hasLeft(known.address(), request)
         .thenAccept(

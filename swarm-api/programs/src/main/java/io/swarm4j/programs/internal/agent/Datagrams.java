@@ -56,8 +56,9 @@ public final class Datagrams {
   private Datagrams() {}
 
   /**
-   * Redirects the datagram that a channel is about to send. This method replaces the JDK's call of
-   * {@code targetSocketAddress}.
+   * Sets the destination of the datagram that a channel is about to send. The address that the
+   * program gave is translated to the address at which this machine reaches the receiver. This
+   * method replaces the JDK's call of {@code targetSocketAddress}.
    */
   public static int target(Object channel, InetSocketAddress target) throws IOException {
     FileDescriptor fd = (FileDescriptor) Natives.call(DESCRIPTOR, channel);
