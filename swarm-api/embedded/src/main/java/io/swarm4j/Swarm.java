@@ -102,8 +102,8 @@ public final class Swarm implements AutoCloseable {
   private static final String TASK_FILES = "runtime";
 
   /**
-   * The API backend with access to all scopes (tenants) or, if this instance is the API of one
-   * scope, to that scope only.
+   * The backend that implements this API. It normally has access to the objects of all tenants. If
+   * this instance was created for one scope, the backend has access only to that scope.
    */
   private final Host engine;
 

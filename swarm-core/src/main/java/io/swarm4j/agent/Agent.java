@@ -273,8 +273,8 @@ public final class Agent implements AutoCloseable {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
       for (TaskRun run : runs.values()) {
-        // Reports only tasks that are assigned and not abandoned. For the other tasks, the leader's
-        // status is more accurate than the agent's.
+        // Reports a task only if the leader has assigned it to this agent and the agent is still
+        // monitoring it. For any other task, the leader's status is more accurate than the agent's.
         if (run.isAssigned() && !run.isAbandoned()) {
           reporter.add(run.id(), run.status());
         }

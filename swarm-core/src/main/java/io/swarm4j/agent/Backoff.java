@@ -26,9 +26,10 @@ final class Backoff {
   private static final Duration MAX_IF_BUSY = Duration.ofSeconds(20);
 
   /**
-   * The leader gives nodes a period over which to spread their reconnects. A period of at least
-   * this length indicates a large swarm. Only the leader of such a swarm waits long enough for its
-   * nodes to use {@link #MAX_IF_BUSY}.
+   * The threshold from which this node considers its swarm large. The leader tells the nodes over
+   * what period to spread their reconnects, and a period of at least this length indicates a large
+   * swarm. Only in a large swarm does the node back off for up to {@link #MAX_IF_BUSY}. The leader
+   * of a small swarm would not wait that long for the node.
    */
   private static final Duration SPREAD_OF_MANY = Duration.ofMillis(500);
 

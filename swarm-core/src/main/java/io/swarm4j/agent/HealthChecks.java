@@ -208,10 +208,13 @@ final class HealthChecks implements AutoCloseable {
   }
 
   /**
-   * Returns whether the health of a starting Compose task should be published because the check's
-   * output has changed. Failures during the start period do not change the state, but explain why
-   * the project is waiting. To limit updates, only the 1st, 2nd, 4th, 8th and so on result is
-   * considered.
+   * Returns whether the task's health should be published again because the output of a health
+   * check has changed. This applies only to a task of a Compose project that has not passed its
+   * checks yet.
+   *
+   * <p>A failed check during the start period does not change the health state, but its output
+   * explains why the project is waiting. To limit the number of updates, the output is compared
+   * only when the number of results is a power of two.
    */
   private boolean hasNewCause() {
     List<TaskHealth.Result> known = health.log();

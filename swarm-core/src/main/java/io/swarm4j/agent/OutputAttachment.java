@@ -49,7 +49,7 @@ final class OutputAttachment implements LogSink, Interaction {
 
   @Override
   public void resize(TerminalSize size) {
-    // A log has no terminal to resize.
+    // Does nothing, because this attachment reads the task's log and has no terminal.
   }
 
   @Override

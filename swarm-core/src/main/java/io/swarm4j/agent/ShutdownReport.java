@@ -38,8 +38,9 @@ final class ShutdownReport {
   private static final Duration RETRY = Duration.ofMillis(50);
 
   /**
-   * The number of consecutive failures after which the report is abandoned. Several attempts are
-   * needed, because a manager may only redirect the node to the leader.
+   * The number of consecutive failures after which the node stops trying to report its stopped
+   * tasks to the leader. Several attempts are needed, because the manager that the node reaches may
+   * just redirect it to the leader.
    */
   private static final int MAX_FAILURES = 4;
 

@@ -122,8 +122,9 @@ final class TaskRun {
   }
 
   /**
-   * Sets the task's status and notifies the agent. Unlike {@code become}, this method also accepts
-   * a status whose state is unchanged.
+   * Sets the task's status and notifies the agent. The new status may have the same {@code
+   * TaskState} as the old one. In contrast, the {@code become} methods ignore a status that does
+   * not advance the state.
    */
   void report(TaskStatus changed) {
     status = changed;
@@ -339,8 +340,8 @@ final class TaskRun {
   }
 
   /**
-   * Stops the task. The cause of the first call determines the final status, and a later call can
-   * only shorten the grace period.
+   * Stops the task. If this method is called several times, the {@code cause} argument of the first
+   * call determines the task's final status. A later call can only shorten the grace period.
    *
    * @return a stage that completes on any thread once the container has stopped
    */

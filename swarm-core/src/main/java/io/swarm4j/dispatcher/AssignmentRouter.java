@@ -100,8 +100,9 @@ final class AssignmentRouter {
   }
 
   /**
-   * Sends a node's assigned tasks again if the deleted record was a pending volume deletion. Tasks
-   * that mount the volume were withheld until the node had deleted the old data.
+   * Resends the tasks that were withheld from a node while it was deleting a volume. A task that
+   * mounts the volume must not start until the old data is gone. Does nothing unless the deleted
+   * {@code record} was a request to delete a volume.
    */
   private void releaseAfter(StoredRecord record, View view) {
     NodeId node = PendingDeletions.node(record);

@@ -115,9 +115,9 @@ final class FormerTiming {
   }
 
   /**
-   * Clears the stored wait for leases that were granted under earlier settings, once it no longer
-   * extends the lease of any task. Later leaders then do not wait again. Otherwise schedules
-   * another check.
+   * Checks whether any task may still hold a longer lease that was granted under earlier settings.
+   * If so, schedules another check. Otherwise clears the stored {@link FormerLeases}, so that later
+   * leaders do not wait for such leases again.
    */
   private void settle(Transaction tx) {
     MonotonicTime now = MonotonicTime.now(loop);

@@ -102,9 +102,10 @@ final class UsageHandover {
   }
 
   /**
-   * Sends resource usage totals that are not stored yet to all managers, so that they survive a
-   * change of leader. The returned stage completes once a majority has confirmed the totals or, if
-   * that takes too long, once they have been committed to the log.
+   * Sends resource usage totals to all managers, which keep them in memory. Totals that are not in
+   * the log yet thus survive a change of leader. The returned stage completes once a majority of
+   * the managers has confirmed the totals. If that takes too long, the totals are written to the
+   * log instead, and the stage completes when they are committed.
    */
   CompletionStage<Void> share(State state, List<Sample> totals) {
     if (totals.isEmpty()) {

@@ -67,8 +67,9 @@ public final class GuestServices {
   }
 
   /**
-   * {@return the placement that pins a placeholder service to the node of the standalone container
-   * that it represents}
+   * {@return a placement that allows only the given node} The swarm represents each standalone
+   * container by a placeholder service. This placement keeps the task of that service on the
+   * container's node.
    *
    * @param node the id of the container's node
    */
@@ -77,8 +78,9 @@ public final class GuestServices {
   }
 
   /**
-   * {@return the node of the standalone container for which a service is a placeholder, or null if
-   * the service is no such placeholder}
+   * {@return the id of the node that runs a standalone container} The swarm represents such a
+   * container by a placeholder service. The result is null if the spec does not belong to a
+   * placeholder service.
    *
    * @param spec the spec of the service
    */

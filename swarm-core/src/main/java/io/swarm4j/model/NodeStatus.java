@@ -14,8 +14,9 @@ import java.time.Instant;
 public record NodeStatus(NodeState state, String message, String address, Instant since) {
 
   /**
-   * The status message of a node that is down and has been silent for so long that its lease has
-   * expired. All its tasks that depend on that lease must have stopped.
+   * The status message of a node that is down and whose lease has expired. The lease is the node's
+   * time-limited permission to run tasks that must never overlap with their replacements.
+   * Heartbeats renew the lease. Once it has expired, the node must have stopped those tasks.
    */
   private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 

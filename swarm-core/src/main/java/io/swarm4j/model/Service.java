@@ -408,9 +408,10 @@ public record Service(
   }
 
   /**
-   * {@return whether the task is a canary that must not receive any of the service's connections}
-   * This is the case if the update policy gives canaries no share of the traffic, or if the update
-   * is no longer waiting for jobs, canaries or approval.
+   * {@return whether the task is a canary that must not receive any of the service's connections} A
+   * canary is an extra task that runs a new spec while the update waits to be promoted. It receives
+   * no connections if the update policy gives canaries a traffic share of 0. It also receives none
+   * after that wait has ended.
    *
    * @param task a task of this service
    */

@@ -103,8 +103,8 @@ public final class Template {
   @Internal
   public static final class Budget {
     /**
-     * The maximum number of characters that all placeholders of a task may produce when a new spec
-     * is validated.
+     * The maximum total number of characters to which the template placeholders of one task may
+     * expand. This limit applies when a new service spec is validated.
      */
     public static final int OUTPUT = 4 << 20;
 

@@ -16,10 +16,12 @@ import java.util.Optional;
 /**
  * Detects jumps of the leader's wall clock by comparing it with the monotonic clock.
  *
- * <p>A wait that must survive a change of leader is measured from a stored timestamp. Callers
- * {@linkplain #adjust adjust} that timestamp first, so that a jump of the clock does not lengthen
- * or shorten the wait. If an earlier leader has left a timestamp in the future, the wait starts
- * when this leader first reads the timestamp.
+ * <p>Some delays must survive a change of leader, so they are measured from a wall-clock timestamp
+ * in the swarm's state. Callers {@linkplain #adjust adjust} that timestamp first, so that a jump of
+ * the clock does not lengthen or shorten the delay.
+ *
+ * <p>If an earlier leader's clock was ahead, a timestamp that it stored can lie in the future. The
+ * delay then starts when this leader first reads that timestamp.
  *
  * <p>Only the last 16 jumps are remembered, and only in memory. This class is confined to the
  * leader's loop.

@@ -105,8 +105,8 @@ public final class ConstraintEnforcer implements Reconciler {
     String detail = "node " + node.hostname() + " " + what;
     if (task.slot() instanceof SlotKey.OnNode
         && !service.stable().spec().task().placement().allows(node)) {
-      // Skips a task of a global service, because it cannot move to another node. GlobalMoves stops
-      // it instead.
+      // Does not move this task, because a task of a global service cannot run on another node.
+      // GlobalMoves stops the task instead.
       return;
     }
     if (MovePolicy.orDefault(service.spec().labels()).onPlacementChange()

@@ -45,9 +45,10 @@ final class FenceGate {
   }
 
   /**
-   * Returns the tasks that may still be running in a slot whose tasks must never overlap (a fenced
-   * slot). Excludes tasks that are themselves waiting to start, and active tasks of another run of
-   * the same job.
+   * Returns the tasks that may still be running in a slot, and that a new task must therefore wait
+   * for. This applies to fenced services, which never run two tasks of one slot at the same time.
+   * The result excludes tasks that are themselves waiting to start, and active tasks of another run
+   * of the same job.
    */
   static List<Task> holders(Transaction tx, ServiceId service, SlotKey slot, int iteration) {
     List<Task> holders = new ArrayList<>(ofRemovedNamesakes(tx, service, slot));

@@ -15,11 +15,11 @@ import java.util.Set;
 
 /**
  * Keeps one task of a global service on every node that satisfies the constraints and is neither
- * drained nor down. A paused node keeps its task, but gets no new task. A node that lacks the image
- * while another node has it also gets no new task.
+ * drained nor down. A paused node keeps its task, but gets no new task. A node also gets no new
+ * task if it lacks the service's image and another node has that image.
  *
- * <p>This class derives its decisions from the state alone, and runs on the leader's loop as part
- * of {@link ServiceOrchestrator}.
+ * <p>This class derives its decisions from the swarm's state alone. It runs on the leader's loop as
+ * part of {@link ServiceOrchestrator}.
  */
 final class GlobalServices {
   private final RestartSupervisor restarts;

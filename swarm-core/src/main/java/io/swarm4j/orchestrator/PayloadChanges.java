@@ -16,8 +16,8 @@ public final class PayloadChanges implements Reconciler {
 
   @Override
   public void begin(Control control, Transaction tx) {
-    // There is nothing to recover, because a new version and the resulting service updates are
-    // committed in one log entry.
+    // Does nothing, because a new leader has no unfinished work. A new version of a secret or
+    // config is committed in the same log entry as the service updates that it causes.
   }
 
   @Override

@@ -25,13 +25,16 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces tasks in their slots according to the restart policy. The replacement is created
- * immediately, so that its node can prepare it. It starts when the restart delay has passed and the
- * old task has terminated.
+ * Replaces tasks according to their service's restart policy. The new task is created immediately,
+ * so that its node can prepare it. It starts when the restart delay has passed and the old task has
+ * terminated.
  *
- * <p>This reconciler owns the restart histories, the pending starts, and the takeovers and moves in
- * progress. None of these is stored. A new leader rebuilds them from the tasks in each slot, so it
- * knows only the restarts whose tasks are still retained. All methods run on the leader's loop.
+ * <p>This reconciler tracks the past restarts of each replica, and the new tasks that are waiting
+ * to start. It also tracks the running tasks that are being replaced by an update or moved to
+ * another node. All of this is kept only in memory. A new leader rebuilds it from the stored tasks,
+ * so it does not know about restarts whose tasks have been deleted.
+ *
+ * <p>All methods run on the leader's loop.
  */
 public final class RestartSupervisor implements Reconciler {
   private final RestartHistories histories = new RestartHistories();
@@ -327,8 +330,8 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Checks again whether a successor can take over, for example after a paused roll-out has
-   * resumed.
+   * Checks again whether the replacement task {@code next} is ready, and if so, stops the task that
+   * it replaces. This is needed, for example, when a paused rolling update resumes.
    */
   void resume(Transaction tx, Task next) {
     takeovers.consider(tx, next);

@@ -94,8 +94,8 @@ public final class ServiceWrites {
   }
 
   /**
-   * Returns a copy of the service with a new spec that belongs to the roll-out in progress, so that
-   * the rollback target stays the same.
+   * Returns a copy of the service with a new spec, but with the same rollback target. This is used
+   * when the new spec only adjusts the rolling update that is in progress.
    */
   private static Service amend(Transaction tx, Service service, ServiceSpec spec) {
     return withSpec(tx, service, spec).withPreviousVersion(service.previousVersion());
@@ -308,9 +308,12 @@ public final class ServiceWrites {
   /**
    * Rolls a service back to an earlier spec at a user's request.
    *
-   * <p>A rollback normally does not wait for jobs, canaries or approval. It waits only if the
-   * target spec requires them and never completed its roll-out. If an update is still waiting for
-   * them, rolling back to the spec that ran before aborts that update.
+   * <p>An update policy can make an update wait for jobs, canary tasks or approval. A rollback
+   * normally skips this wait. It waits only if the target spec has such a policy and was never
+   * rolled out completely.
+   *
+   * <p>If an update is currently waiting, a rollback to the spec that ran before it aborts that
+   * update.
    *
    * @param version the spec version to restore, usually {@link Service#previousVersion}
    * @throws NotFoundException if the service never had that version, or no longer retains it

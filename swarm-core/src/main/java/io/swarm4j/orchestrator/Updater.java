@@ -265,8 +265,9 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Applies the progress deadline to a roll-out that cannot start because no node qualifies. The
-   * roll-out fails if it is still blocked at the deadline.
+   * Starts a timer for a rolling update or rollback that is blocked because no node can run the new
+   * tasks. The update or rollback fails if it is still blocked when the policy's progress deadline
+   * expires.
    */
   private void limitWait(Transaction tx, ServiceId id, UpdatePolicy policy, boolean rollback) {
     Service waiting = tx.service(id);

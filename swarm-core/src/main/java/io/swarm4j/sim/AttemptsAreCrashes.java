@@ -68,7 +68,8 @@ final class AttemptsAreCrashes implements Invariant {
       count = new Count(version);
       counts.put(slot, count);
     }
-    // A task of an earlier spec version gets a throwaway counter.
+    // Returns a temporary counter for an earlier spec version, so that crashes under that version
+    // are not counted.
     return count.version == version ? count : new Count(version);
   }
 

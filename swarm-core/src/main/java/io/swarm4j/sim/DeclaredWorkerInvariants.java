@@ -53,8 +53,8 @@ final class DeclaredWorkerInvariants {
   private List<String> running = List.of();
 
   /**
-   * The resource that a slot protects by never running two tasks at once. It is identified by the
-   * service's name, so it stays the same when the service is removed and created again.
+   * Identifies a slot that must never run two tasks at once. It uses the service's name instead of
+   * its id, so it stays the same when the service is removed and created again.
    */
   private record Resource(String service, SlotKey slot) {}
 

@@ -126,8 +126,10 @@ final class FencesStory extends Story {
   }
 
   /**
-   * Restores the backup that is {@code age} backups older than the newest one. If the nodes or the
-   * cluster settings have changed since that backup, a newer one is restored, or none.
+   * Restores an earlier backup. This method does not go back past a change of the nodes or the
+   * cluster settings. It may therefore restore a newer backup than requested, or do nothing.
+   *
+   * @param age the number of backups to go back, where 0 selects the newest backup
    */
   private void restore(SimulatedCluster cluster, int age) {
     View now = cluster.view();

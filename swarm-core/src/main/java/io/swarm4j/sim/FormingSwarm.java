@@ -38,8 +38,9 @@ final class FormingSwarm {
   }
 
   /**
-   * Removes the voter that a member registered under its previous node id, and returns whether
-   * there was one.
+   * Removes a simulated member from the voters that elect the leader, and returns whether it was a
+   * voter. This is called when a member with an empty disk asks to join, because it may still be
+   * listed under its previous node id.
    */
   boolean removeFormer(SimulatedMember member) {
     return voters.remove(member) != null;

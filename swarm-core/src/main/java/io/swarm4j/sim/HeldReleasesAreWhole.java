@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of a held release, that is, a release that waits for jobs, canaries or
- * approval. The release must leave the tasks of the stable release untouched and must run only in
- * its canary slots. It may proceed only after each of its preceding jobs has completed a run, and
- * must not start such a job twice.
+ * Checks the guarantees of a service update that waits for jobs, canary tasks or approval. While
+ * the update waits, the tasks of the old spec must stay untouched, and the new spec may run only in
+ * canary tasks. The update may proceed only after each job that it waits for has completed a run.
+ * It must not start such a job twice.
  */
 final class HeldReleasesAreWhole implements Invariant {
   /**

@@ -82,7 +82,10 @@ final class RollbacksLeadToWhatWorked implements Invariant {
             || status.state() == UpdateStatus.State.PAUSED);
   }
 
-  /** Does nothing, because a single state does not show where a rollback led. */
+  /**
+   * Does nothing. Checking which spec a rollback has restored requires the sequence of changes, not
+   * a single state.
+   */
   @Override
   public void check(State state, Consumer<String> breach) {}
 }

@@ -300,8 +300,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether a task is legitimately blocked by something that will not resolve without a
-   * user. It may lack a suitable node, a dependency, an address or quota.
+   * Returns whether a task has a valid reason to stay pending until a user intervenes. Valid
+   * reasons are the lack of a suitable node, of a service that the task depends on, of a free
+   * address, or of quota.
    */
   private boolean waitsForGood(Task task) {
     Reason reason = task.status().reason();

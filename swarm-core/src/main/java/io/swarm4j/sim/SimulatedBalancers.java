@@ -82,8 +82,8 @@ final class SimulatedBalancers {
   void committed(String leader, View view) {
     if (!leader.equals(source)) {
       if (view.revision() < newest.revision()) {
-        // Ignores the outdated state, which comes from a former leader that does not know yet that
-        // it was replaced.
+        // Ignores this view, because it is older than the newest view. It comes from a former
+        // leader that does not know yet that it was replaced.
         return;
       }
       source = leader;

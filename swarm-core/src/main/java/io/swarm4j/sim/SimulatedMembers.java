@@ -173,10 +173,10 @@ final class SimulatedMembers {
   }
 
   /**
-   * Restarts a member with a changed member list.
+   * Restarts a simulated member with a different configured list of member addresses.
    *
-   * @param longer whether the list has an extra address at which nothing runs, instead of being the
-   *     common list
+   * @param longer true to give the member a list with one extra address, at which nothing runs.
+   *     False to give it the cluster's normal list again
    */
   void changeList(String name, boolean longer) {
     List<String> entries = new ArrayList<>(list.entries());

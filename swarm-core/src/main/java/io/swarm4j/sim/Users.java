@@ -148,8 +148,8 @@ public final class Users {
   }
 
   /**
-   * Promotes a service's held release, which is an update that is waiting for jobs, canary tasks or
-   * approval, so that it starts to replace tasks.
+   * Simulates a user who promotes a waiting update of a service. The update stops waiting for jobs,
+   * canary tasks or approval, and starts to replace tasks.
    */
   static void promote(SimulatedCluster cluster, String name) {
     decide(cluster, "promote", name, ServiceWrites::promote);

@@ -42,8 +42,8 @@ record Vacancies(State state, Service service) {
    */
   boolean existFor(Task task) {
     NodeId bound = task.nodeId();
-    // Ignores the assigned node of a task with local data, because the service's data policy
-    // selects the node for such a task.
+    // If the task keeps data in a node-local volume, this ignores the node that the task is
+    // assigned to. The service's policy for local data decides which nodes such a task may use.
     boolean byData =
         LocalData.isKept(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
     SlotKey slot = bound == null || byData ? task.slot() : new SlotKey.OnNode(bound);

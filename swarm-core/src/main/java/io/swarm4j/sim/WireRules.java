@@ -94,8 +94,8 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
   }
 
   /**
-   * Returns whether a file has the same content as the stored version. Returns true if that version
-   * is no longer stored.
+   * Returns whether a task's file has the same content as the given version of a secret or config.
+   * Also returns true if that version no longer exists in {@code state}.
    */
   private static boolean isAsStored(State state, PayloadVersion version, TaskFile file) {
     Stream<? extends VersionedPayload> all =

@@ -246,8 +246,8 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   /**
-   * Discards all retained commits. The next published commit must be the one after {@code
-   * revision}.
+   * Discards the buffer of recent commits that this feed keeps for its watchers. The feed continues
+   * with the commit of {@code revision + 1}, which must be published next.
    */
   void restart(long revision) {
     List<Watch> wake;

@@ -53,8 +53,10 @@ final class HashTrie {
   }
 
   /**
-   * Returns a mask with one bit set for the slot that a hash occupies in a node {@code depth} bits
-   * below the root.
+   * Returns a bit mask that selects the position of a hash within one trie node.
+   *
+   * @param depth the number of leading hash bits that the levels above that trie node have already
+   *     used
    */
   static long slotBit(int hash, int depth) {
     return 1L << ((hash << depth) >>> SLOT_SHIFT);

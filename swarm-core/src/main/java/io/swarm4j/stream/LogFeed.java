@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogFeed {
   /**
-   * The flow-control window, which limits how much of one task's log may be buffered at the
-   * manager. The unit is that of {@link ToTask.Credit}.
+   * The flow-control window for one task's log, in bytes as {@link ToTask.Credit} counts them. It
+   * limits how much of the log the manager may have to buffer.
    */
   static final int MAX_CREDIT = 64 * 1024;
 

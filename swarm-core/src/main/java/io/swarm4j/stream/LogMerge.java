@@ -109,7 +109,12 @@ final class LogMerge<T> {
 
   private record Batch(List<LogLine> lines, Instant arrived) {}
 
-  /** A line of the merged output, together with the owner of the log that it came from. */
+  /**
+   * A line of the merged output.
+   *
+   * @param owner identifies the log that the line came from. It is the object that was passed to
+   *     {@link LogMerge#add}
+   */
   record Next<T>(T owner, LogLine line) {}
 
   /** Adds a log to this merge, and returns the input that accepts its lines. */

@@ -234,10 +234,11 @@ final class LogReading implements LogSubscription, HeapUse {
   }
 
   /**
-   * Schedules a check for a log that stays silent, so that it cannot block the lines of other tasks
-   * indefinitely.
+   * Starts a timer that stops waiting for one task's log if its node sends nothing. The logs of all
+   * tasks are merged in timestamp order, so one silent log could otherwise hold back the other logs
+   * forever.
    *
-   * @param seen the number of messages that the feed has received so far
+   * @param seen the number of messages that {@code feed} has received so far
    */
   private void watchOver(LogFeed feed, long seen) {
     loop.schedule(
@@ -432,8 +433,9 @@ final class LogReading implements LogSubscription, HeapUse {
 
   @Override
   public void request(long lines) {
-    // Only adds to the demand if the receiver calls from its own callback, for example to request
-    // one line at a time. The running delivery pass then picks up the new demand.
+    // If the receiver calls this method while a line is being delivered to it, this only increases
+    // the number of requested lines. The delivery loop is already running and will see the new
+    // number. A receiver that requests one line at a time takes this path.
     if (loop.isCurrent() && delivering) {
       addDemand(lines);
       return;

@@ -146,9 +146,10 @@ public final class TaskConsole {
   }
 
   /**
-   * Stops the program of a task, which the swarm then treats as a failure of the task.
+   * Asks a task's node to stop the container or process of the task. The swarm treats the exit as a
+   * failure of the task.
    *
-   * @return a stage that completes when the program has stopped, or fails with {@link
+   * @return a stage that completes when the container or process has stopped, or fails with {@link
    *     NotFoundException} if the node does not have the task
    */
   public CompletionStage<@Nullable Void> stop(Task task, String name, Duration grace) {

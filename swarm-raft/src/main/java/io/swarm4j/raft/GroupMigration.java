@@ -199,7 +199,8 @@ final class GroupMigration {
       for (String manager : ready.keySet()) {
         Path place = directory.resolve(manager);
         if (Files.exists(place)) {
-          // Moves aside a directory that is left from a manager that never started.
+          // Renames the existing directory to make room for the new one. It was left by a manager
+          // that never started.
           setAside(place);
         }
         Files.move(next.resolve(manager), place);

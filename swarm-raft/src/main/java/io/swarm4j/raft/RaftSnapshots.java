@@ -79,9 +79,10 @@ final class RaftSnapshots implements AutoCloseable {
   private static final int SHARE = 50;
 
   /**
-   * A snapshot is taken at shutdown if the new log entries exceed the early snapshot threshold
-   * divided by this number. Replaying that many entries would take longer than writing the
-   * snapshot.
+   * Determines whether a final snapshot is taken at shutdown. The size of the log entries since the
+   * last snapshot must exceed a threshold. That threshold is the smallest size that triggers a
+   * snapshot while the manager runs, divided by this number. Replaying that many entries at the
+   * next start would take longer than writing the snapshot.
    */
   private static final int AT_THE_END = 8;
 

@@ -152,8 +152,8 @@ final class RatisSettings {
 
   private static void reads(RaftProperties properties) {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-    // QuorumCheck confirms leadership for every read, whereas Ratis's heartbeat check covers only
-    // some reads.
+    // Disables Ratis's own check that this member is still the leader, because it covers only some
+    // reads. QuorumCheck makes that check for every read instead.
     RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
   }
 

@@ -30,7 +30,10 @@ record Finding(int check, String text, int cost, Subject subject, String change)
     return new Finding(check, text, NEVER, Subject.SPEC, "");
   }
 
-  /** Returns the suggested change with the name of the given node filled in. */
+  /**
+   * Returns the text that suggests how to make the given node suitable for the task. The node's
+   * host name replaces the {@link #HOST} placeholder in that text.
+   */
   String changeOn(Node node) {
     return change.replace(HOST, node.hostname());
   }

@@ -10,9 +10,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which nodes can run the tasks of an image, according to {@link ImageSupport}. Unlike
- * with other scheduler filters, the result for one node can depend on the other nodes. That happens
- * only if the nodes support different images.
+ * The scheduler filter that accepts only the nodes that can best obtain a task's image, as ranked
+ * by {@link ImageSupport}. For example, a node that would have to pull the image is rejected if
+ * another eligible node has it registered. Unlike with other filters, the result for one node can
+ * therefore depend on the other nodes. If all nodes support the same images, the filter accepts
+ * them all.
  */
 final class ImageCensus {
   private static final Images ANY = new Images(List.of(), true);

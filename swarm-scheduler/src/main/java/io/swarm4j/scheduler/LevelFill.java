@@ -121,8 +121,9 @@ final class LevelFill implements NodeSelector {
   }
 
   /**
-   * Chooses how to iterate over the candidate nodes. Uses {@link Levels}, which orders all nodes by
-   * task count, unless there are so few candidates that building a heap is cheaper.
+   * Chooses how to visit the candidate nodes in the order of their task counts. Normally this scans
+   * {@link Levels}, an index of all nodes by task count. If there are only a few candidates, it
+   * builds a heap of them instead, because that is cheaper.
    */
   private void chooseWay(int count) {
     if (count > nodes.levels.used() * words / 8) {

@@ -44,8 +44,10 @@ final class RankedFill implements NodeSelector {
   }
 
   /**
-   * Initializes the selector with a list of candidate nodes. The first {@code count} entries of
-   * {@code slots} are their indexes in the {@link NodeTable}.
+   * Sets the candidate nodes from which this object selects, and returns this object.
+   *
+   * @param slots the indexes of the candidate nodes in the {@link NodeTable}
+   * @param count the number of entries of {@code slots} to use
    */
   RankedFill begin(int[] slots, int count) {
     for (int i = 0; i < count; i++) {

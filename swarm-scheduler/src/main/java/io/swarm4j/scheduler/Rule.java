@@ -88,9 +88,9 @@ abstract class Rule {
     /**
      * Creates a rule that places tasks near the tasks of the target {@code service}.
      *
-     * @param affinityGroup the services that must all run near each other, if this service and the
-     *     target service require each other through a cycle of affinities; null if the tasks must
-     *     wait until the target service has a task
+     * @param affinityGroup the services whose affinities form a cycle that includes this rule, so
+     *     that they must all run near each other. Null if there is no such cycle, in which case the
+     *     tasks wait until the target service has a task
      */
     Near(
         int weight,

@@ -159,8 +159,9 @@ final class Rules {
   }
 
   /**
-   * Passes each required placement rule that the node in the given {@link NodeTable} slot violates
-   * to {@code receiver}.
+   * Passes to {@code receiver} each required placement rule that a node violates.
+   *
+   * @param slot the index of the node in the {@link NodeTable}
    */
   void forEachBroken(int slot, Consumer<Rule> receiver) {
     for (Rule rule : all) {

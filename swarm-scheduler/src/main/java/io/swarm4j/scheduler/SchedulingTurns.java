@@ -208,8 +208,9 @@ final class SchedulingTurns {
   }
 
   /**
-   * Reserves room for a task on the node that has its volume data, and returns that node's index in
-   * the {@link NodeTable}. Returns -1 if there is no such node, or a filter rejects it.
+   * Reserves a task's resources on the node that stores the task's volume data. Returns the index
+   * of that node in the {@link NodeTable}. Returns -1 if there is no such node, or if a scheduler
+   * filter rejects it.
    */
   private int takeHome(TaskGroup group, Task task, Transaction tx) {
     NodeId home = VolumeHomes.preferred(tx, task);

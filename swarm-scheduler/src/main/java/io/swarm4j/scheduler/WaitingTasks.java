@@ -51,8 +51,8 @@ final class WaitingTasks {
   boolean isQueued;
 
   /**
-   * Whether this group is queued for a status update, which writes the reason for waiting into each
-   * of its tasks.
+   * Whether these tasks are queued for a status update. The update writes into each task why it
+   * cannot be scheduled yet.
    */
   boolean isTelling;
 

@@ -91,11 +91,11 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Creates the representation of a standalone container that the node found on the container
-   * engine while recovering after a restart.
+   * Creates the object for an existing standalone container. A restarted node uses this constructor
+   * when it finds the container on its container engine.
    *
-   * @param addedTo the container's id if it was connected to the task's network after its creation,
-   *     and null otherwise
+   * @param addedTo the container's id if the container was connected to the task's network after
+   *     its creation, or null if it was created with that network
    */
   GuestContainer(TaskId task, @Nullable String addedTo, DockerRuntime runtime) {
     this.added = addedTo != null;
@@ -145,7 +145,8 @@ final class GuestContainer implements Container {
   }
 
   /**
-   * Ends the task if the client has not created the container. This queries the engine, because the
+   * Ends this placeholder task if the Docker client has not created the standalone container that
+   * the task represents. This method asks the Docker Engine whether the container exists. The
    * runtime is notified only when a container starts, which may be long after its creation.
    */
   private void endIfAbsent() {

@@ -159,8 +159,10 @@ final class KernelMonitor implements AutoCloseable {
   }
 
   /**
-   * Reads the child's output until it ends or exceeds the rate limit. A warning about lost events
-   * needs no special handling, because it triggers a check like any other line.
+   * Reads the output of a monitoring process such as {@code ip monitor}, and notifies the listener
+   * of the reported changes. Returns when the output ends or exceeds the rate limit. The process
+   * may print a warning that it has lost events. That needs no special handling, because the
+   * warning notifies the listener like any other line.
    */
   private void read(Process child) throws IOException {
     try (BufferedReader lines = child.inputReader(ISO_8859_1)) {

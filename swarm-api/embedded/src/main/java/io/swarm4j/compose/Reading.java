@@ -282,8 +282,8 @@ final class Reading {
 
   private String quietly(String raw, Map<String, String> values) {
     if (produced > Limits.PRODUCED) {
-      // Skips the substitution, because the size limit is exceeded. The error is reported when the
-      // file next generates data.
+      // Does not substitute the variables, because the compose file has already expanded beyond the
+      // size limit. The next call of spend() reports the error.
       return raw;
     }
     try {

@@ -131,9 +131,10 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
   }
 
   /**
-   * Parses a size that was taken from this value and returns it in bytes. Warns if the number is
-   * ambiguous, as {@code 1.000m} is.
+   * Parses a size such as {@code 50M}, and returns it in bytes. Warns if the number is ambiguous.
+   * For example, the dot in {@code 1.000m} could be meant as a thousands separator.
    *
+   * @param text the size as it appears in this value of the compose file
    * @throws IllegalArgumentException if the text is not a size
    */
   long bytes(String text) {
@@ -238,8 +239,11 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
   }
 
   /**
-   * Returns a suffix such as {@code (written as '$PORT')} for an error message about {@code text},
-   * or an empty string if variable substitution did not change the text.
+   * Returns a suffix for an error message that shows how this value was written in the compose
+   * file, such as {@code (written as '$PORT')}. Returns an empty string if variable substitution
+   * did not change the value.
+   *
+   * @param text the value after variable substitution
    */
   String written(String text) {
     return node instanceof Yaml.Scalar scalar

@@ -115,8 +115,8 @@ public final class Guests {
      */
     public ServiceSpec in(ServiceSpec spec) {
       if (!spec.labels().getOrDefault(GuestServices.CONTAINER_LABEL, container).equals(container)) {
-        // Leaves the spec unchanged, because this container is only a copy that inherited the
-        // labels of the original.
+        // Leaves the spec unchanged, because it already names another container. This container is
+        // only a copy of that one, and has inherited its labels.
         return spec;
       }
       Map<String, String> labels = new LinkedHashMap<>(spec.labels());

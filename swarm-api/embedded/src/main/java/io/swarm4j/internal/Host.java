@@ -161,8 +161,8 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Returns this API backend if it is confined to a scope (tenant), and otherwise the backend of
-   * the default scope.
+   * Returns a backend that can access only one scope. If this backend is already restricted to one
+   * scope, the result is this backend. Otherwise it is the backend for the default scope.
    */
   public Host confined() {
     return defaultScope;
@@ -454,8 +454,10 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Returns the state including all confirmed changes, as {@link StateAccess#view} does. Inside a
-   * user's update function, which must not block, returns {@link #known} instead.
+   * Returns the swarm's state including all confirmed changes, as {@link StateAccess#view} does.
+   * That call may block, which is not allowed inside a function that a user passes to an update
+   * method. Inside such a function, this method returns the possibly outdated local state from
+   * {@link #known} instead.
    */
   public View view() {
     return UpdateCall.isRunning() ? state.known() : state.view();

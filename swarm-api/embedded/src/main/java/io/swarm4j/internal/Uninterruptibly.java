@@ -12,12 +12,12 @@ public final class Uninterruptibly {
 
   /**
    * Runs {@code work} on a new thread and waits for it to finish. If the caller is interrupted, it
-   * keeps waiting and its interrupt status is restored afterwards.
+   * keeps waiting, and its interrupt status is restored afterwards.
    *
-   * <p>If the name of the calling thread begins with {@code own}, this method returns without
-   * waiting, because the work may have to stop that thread.
+   * <p>The work may have to stop the threads of a component. If one of those threads calls this
+   * method, the method returns without waiting, which avoids a deadlock.
    *
-   * @param own the name prefix of the threads that belong to the component being worked on
+   * @param own the prefix of the names of the component's threads
    */
   public static void run(Time time, String own, Runnable work) {
     if (time instanceof VirtualTime) {

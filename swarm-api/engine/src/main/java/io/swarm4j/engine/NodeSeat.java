@@ -151,11 +151,11 @@ public interface NodeSeat {
 
   /**
    * Reserves addresses on the swarm's networks for a standalone container that the node's container
-   * engine is about to create. The default implementation reserves nothing.
+   * engine is about to create. The swarm holds these addresses in a placeholder service. The
+   * default implementation reserves nothing.
    *
    * @param guest the container and the networks that it requests
-   * @return the placeholder service that holds the addresses, and the swarm networks among those
-   *     requested
+   * @return the id of the placeholder service, and the requested networks that belong to the swarm
    * @throws io.swarm4j.model.PermissionDeniedException if a requested network is not attachable
    * @deprecated This method is intended only for internal use by this library.
    */

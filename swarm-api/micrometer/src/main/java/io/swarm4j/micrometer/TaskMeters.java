@@ -131,8 +131,8 @@ final class TaskMeters {
   }
 
   /**
-   * Forgets the tasks of a removed service that had ended unexpectedly and were awaiting a
-   * replacement.
+   * Discards the times at which a removed service lost tasks. These times are kept to measure how
+   * long a replacement takes, but a removed service gets no replacements.
    */
   void removed(ServiceId service) {
     losses.keySet().removeIf(place -> place.service().equals(service));

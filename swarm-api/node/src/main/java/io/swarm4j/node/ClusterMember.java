@@ -62,15 +62,17 @@ import org.slf4j.event.Level;
 
 /**
  * Runs a {@link SwarmNode} as one member of a cluster with a configured list of members. {@link
- * Formation} decides whether the member creates, joins or resumes the swarm. This class carries out
- * those decisions on the node, its data directory and the network, and it answers the requests of
- * the other members.
+ * Formation} decides whether the member creates a swarm, joins one, or resumes its earlier swarm.
+ * This class carries out those decisions on the node, its data directory and the network. It also
+ * answers the requests of the other members.
  *
- * <p>The member owns its formation phase, which is persisted in a {@link FormationFile}, and a
- * temporary server that answers on the node's port while no manager is running. It also owns the
- * one {@link Host} behind the application's {@code Swarm}. That host exists before the cluster is
- * formed, so the application can start without the other members, but its reads and writes wait and
- * may time out until then.
+ * <p>This class records in a {@link FormationFile} how far the member has got in creating or
+ * joining the swarm. While no manager is running, it runs a temporary server that answers on the
+ * node's port.
+ *
+ * <p>It also owns the single {@link Host} that implements the application's {@code Swarm} API. This
+ * object exists before the cluster is formed, so the application can start without the other
+ * members. Until the cluster is formed, reads and writes through the API wait and may time out.
  *
  * <p>This class is thread-safe. {@code Formation} runs on the member's event loop, blocking steps
  * run on separate worker threads, and requests from other members arrive on gRPC threads.
@@ -219,7 +221,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * the other cluster members send in order to form a swarm.
    */
   void prepare(MemberNode fresh) {
-    // The cluster id must be checked before the node answers any request.
+    // Checks that the node belongs to the configured cluster. This must happen before the node
+    // answers any request.
     identity = checked(fresh.identity());
     fresh.shareWith(service, host.options().audit());
   }
@@ -471,7 +474,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ManagerPart part = manager();
     if (part != null
         && MemberReplacement.surplus(part.view(), members, settings.time().now()) != null) {
-      // Ignores the result, because a failed attempt to demote the surplus manager is retried.
+      // Demotes a manager that is down, because the cluster has one manager more than configured.
+      // The result is ignored, because this method is called again if the attempt fails.
       var unused =
           part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
     }

@@ -196,12 +196,13 @@ public final class SwarmNodeBuilder {
 
   /**
    * Sets the address on which a manager listens for other nodes. The default is {@code
-   * 0.0.0.0:2377} or, with configured {@link #members(List) members}, {@code 0.0.0.0} with the
-   * members' port.
+   * 0.0.0.0:2377}. If {@link #members(List) members} are configured, the default is {@code 0.0.0.0}
+   * with the members' port.
    *
-   * <p>A member remembers its addresses across restarts. The listen, {@linkplain #advertise
-   * advertised} and {@linkplain #dataAddress data} addresses of the builder replace the remembered
-   * ones only if they differ from what the builder was given before.
+   * <p>A node that belongs to a swarm stores its listen, {@linkplain #advertise advertised} and
+   * {@linkplain #dataAddress data} addresses, and uses them again after a restart. An address that
+   * is set on this builder replaces the stored address only if the setting has changed since the
+   * previous start.
    *
    * @param address the address as {@code HOST[:PORT]}, where port 0 selects any free port
    * @return this builder

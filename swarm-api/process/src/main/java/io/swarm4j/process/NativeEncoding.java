@@ -24,7 +24,7 @@ record NativeEncoding(Charset charset) {
     try {
       return Charset.forName(System.getProperty(property, UTF_8.name()));
     } catch (IllegalArgumentException unknown) {
-      return UTF_8; // The JVM also falls back to UTF-8.
+      return UTF_8; // Falls back to UTF-8, as the JVM does.
     }
   }
 

@@ -30,7 +30,8 @@ final class OwnCgroup {
    */
   static synchronized Optional<Path> vacate(Path group) throws IOException {
     if (group.endsWith(LEAF)) {
-      // Another runtime in this JVM has already moved the JVM.
+      // Returns the parent control group, because another runtime in this JVM has already moved the
+      // JVM from there into this child group.
       return Optional.ofNullable(group.getParent());
     } else if (!Files.isWritable(group)) {
       return Optional.empty();

@@ -122,7 +122,10 @@ final class MonitorOptions {
     return api;
   }
 
-  /** Reserves the port of {@code --monitor}, so that tenants cannot publish it. */
+  /**
+   * Reserves the port of the {@code --monitor} option on the node, so that a tenant's service
+   * cannot use it as a published port.
+   */
   void applyTo(SwarmNodeBuilder builder) {
     if (address != null) {
       builder.reservePort(address.getPort());

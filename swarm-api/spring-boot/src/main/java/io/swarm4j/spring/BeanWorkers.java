@@ -162,8 +162,8 @@ final class BeanWorkers
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
     closing |= event.getApplicationContext() == context;
-    // Stops the application's singletons and jobs here if the context was already stopped or
-    // paused, because Spring will not call stop() again.
+    // Stops the application's singletons and jobs if the Spring context is closed after it was
+    // stopped or paused. Normally stop() does this, but Spring does not call stop() a second time.
     if (closing && !running) {
       endWorkers();
     }

@@ -32,8 +32,8 @@ record ClusterProperties(
   static final String PREFIX = "swarm4j.cluster";
 
   /**
-   * Treats blank values as absent, because a placeholder with an empty default, such as <code>
-   * ${NAME:}</code>, produces them.
+   * Treats blank property values as not set. Spring produces a blank value from a placeholder with
+   * an empty default, such as <code>${NAME:}</code>.
    */
   ClusterProperties {
     members = members.stream().filter(StringUtils::hasText).toList();

@@ -129,8 +129,9 @@ class SwarmClusterAutoConfiguration {
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     try {
       return builder.start();
-      // Attributes an invalid advertised address to its Spring property here. The address is
-      // validated only when the node starts, because it may name an interface.
+      // Adds the name of the Spring property to the error if the advertised address is invalid. The
+      // address cannot be validated before the node starts, because it may be the name of a network
+      // interface.
     } catch (InvalidSpecException refused) {
       boolean own =
           refused.faults().stream().anyMatch(each -> each.value().equals(cluster.advertise()));

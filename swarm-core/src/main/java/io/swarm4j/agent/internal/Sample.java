@@ -5,9 +5,10 @@ import io.swarm4j.model.TaskId;
 /**
  * One node's measurement of a task's resource usage.
  *
- * <p>Connections are counted in one of two ways. A container with its own network stack provides
- * their total. For other tasks, each node that forwards connections to the task counts them and
- * reports each connection once, so a lost report loses its connections.
+ * <p>Connections are counted in one of two ways. If the task is a container with its own network
+ * stack, its runtime provides the total in {@code connections}. Otherwise, each node counts the
+ * connections that it forwards to the task, and reports them in {@code newConnections}. Each of
+ * these connections is reported only once, so it is never counted if that sample is lost.
  *
  * @param cpuNanos the CPU time since the task started, in nanoseconds
  * @param open the number of open connections

@@ -276,8 +276,9 @@ public interface JvmTask {
    * Registers a hook that runs when this task is asked to stop, before the task's main thread is
    * interrupted. If the task is already stopping, the hook runs immediately on the calling thread.
    *
-   * <p>If the task is killed or its code ends without a stop request, the hook runs only as a last
-   * resort, when threads remain that an interrupt does not end.
+   * <p>The hook normally does not run if the task is killed, or if its code ends without a stop
+   * request. In those cases, it runs only if some of the task's threads are still alive after they
+   * have been interrupted.
    *
    * @param hook the code to run
    */

@@ -232,8 +232,9 @@ final class LiveTask implements JvmTask {
 
   private void wakeMain() {
     synchronized (lock) {
-      // Interrupts the main thread unless it is waiting in awaitStop. The lock ensures that it is
-      // either already waiting there or has not entered that method yet.
+      // Interrupts the main thread, unless it is waiting in awaitStop, where notifyAll wakes it.
+      // awaitStop takes the same lock, so the main thread cannot begin to wait between this check
+      // and the interrupt.
       if (!awaitsStop && main != null) {
         main.interrupt();
       }

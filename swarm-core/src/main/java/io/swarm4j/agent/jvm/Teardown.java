@@ -96,7 +96,10 @@ final class Teardown {
     }
   }
 
-  /** Marks the task as killed, so that the teardown also interrupts its cleanup threads. */
+  /**
+   * Marks the task as killed. The teardown then also interrupts the threads that run the task's
+   * stop hooks or close its resources.
+   */
   void kill() {
     killed = true;
   }

@@ -100,9 +100,10 @@ final class ConflictTracker {
   }
 
   /**
-   * Checks that the parts of the state on which a request depends have had no tracked change since
-   * the revision on which the request ran. Earlier writes in the current transaction count as
-   * changes.
+   * Returns whether a request that ran on a follower is free of conflicts. A conflict is a change
+   * that was made after the revision that the follower read, in a part of the state on which the
+   * request depends. Only the changes that match this tracker's predicate count. They include
+   * earlier writes in {@code tx}.
    */
   boolean noneSince(Write request, Transaction tx) {
     Set<String> read = new HashSet<>(Set.of(NODES_AND_SETTINGS));

@@ -126,17 +126,18 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Runs the pending forwarded requests again after this manager has become the leader. A new
-   * leader has applied all earlier commits, so no request takes effect twice. Must be called on the
-   * manager's loop.
+   * Notifies this forwarder that its manager has become the leader. The requests that are still in
+   * progress then run again on this manager. No request takes effect twice, because a new leader
+   * has applied all earlier commits. This method must be called on the manager's loop.
    */
   void leads() {
     List.copyOf(open).forEach(Attempt::run);
   }
 
   /**
-   * A request in progress, including its retries. A write that is submitted on the leader goes
-   * straight to the control loop, and all other steps run on the manager's loop.
+   * One request to change the swarm's state, from its submission through all retries. On the
+   * leader, the request is passed directly to the {@code ControlLoop}, which commits changes. All
+   * other work for the request runs on the manager's event loop.
    */
   private final class Attempt<T> {
     private final RequestContext context;

@@ -95,8 +95,8 @@ public record Premise(Key key, long version) {
   }
 
   /**
-   * Checks whether everything that a transaction has read (its premises) still has the recorded
-   * version in {@code state}.
+   * Returns whether all data that a transaction has read is unchanged in {@code state}. Each
+   * premise describes one read and the version that it saw.
    */
   public static boolean hold(Iterable<Premise> premises, State state) {
     for (Premise premise : premises) {

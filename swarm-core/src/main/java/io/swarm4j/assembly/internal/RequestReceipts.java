@@ -55,8 +55,9 @@ public final class RequestReceipts {
   static final int HORIZON_LEVEL = 5;
 
   /**
-   * The first feature level at which every node omits receipts (the stored records of applied
-   * requests) from the events that watchers receive.
+   * The first feature level at which receipts are stored. A receipt is a record that proves that a
+   * request was applied. From this level on, every node hides receipts from the events that
+   * watchers receive.
    */
   private static final int RECEIPT_LEVEL = 4;
 
@@ -105,8 +106,9 @@ public final class RequestReceipts {
   }
 
   /**
-   * Records that {@code tx} deletes the receipts (the stored records of applied requests) of
-   * revisions up to {@code revision}.
+   * Records that {@code tx} deletes the receipts of the revisions up to {@code revision}. A receipt
+   * is a stored record that proves that a request was applied. For these revisions, a missing
+   * receipt no longer proves that a request was not applied.
    */
   public static void advanceHorizon(Transaction tx, long revision) {
     if (tx.cluster().featureLevel() >= HORIZON_LEVEL && revision > horizon(tx)) {

@@ -310,8 +310,8 @@ public final class Formation {
       // peers.
       return;
     }
-    // Treats a response with state but without a swarm id as no response. Up to version 0.3.0, a
-    // restarting member responds before it knows the id of its swarm.
+    // Ignores the response if the other member has stored swarm data but reports no swarm id. Up to
+    // version 0.3.0, a restarting member responds before it knows the id of its swarm.
     boolean early = answer != null && answer.holdsState() && answer.swarm().isEmpty();
     if (answer != null && !answer.equals(peer.answer)) {
       pause = FIRST_PAUSE;

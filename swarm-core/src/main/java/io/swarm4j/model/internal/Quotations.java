@@ -44,8 +44,9 @@ final class Quotations {
   private final Map<Long, List<Integer>> windows = new HashMap<>();
 
   /**
-   * A hash filter over the keys of {@code windows}, which avoids the map lookup for most substrings
-   * of a large value.
+   * A bit set that works like a Bloom filter for the keys of the map {@code windows}. Those keys
+   * encode the short substrings of the text. Most substrings of a large sensitive value do not
+   * occur in the text, and the filter rejects them without a map lookup.
    */
   private final BitSet filter = new BitSet();
 

@@ -22,15 +22,16 @@ public final class WorkerLabels {
   public static final String VERSION = KIND + ".version";
 
   /**
-   * The service label that holds a fingerprint of the declaration from which the service was
-   * created or last updated. The declaration is that of a singleton, shard or job in the
-   * application's code.
+   * The service label that identifies the spec from which the service was created or last updated.
+   * It is set on services that an application declares in its code, which are singletons, sharded
+   * services and jobs. The value is a hash of the declared spec.
    */
   public static final String DECLARATION = KIND + ".declaration";
 
   /**
-   * The service label that holds the comma-separated fingerprints of the most recent declarations
-   * of a singleton, shard or job in the application's code, oldest first.
+   * The service label that lists the specs that the application has recently declared for this
+   * service in its code. The value is a comma-separated list of the hashes of these specs, oldest
+   * first.
    */
   public static final String SEEN = KIND + ".seen";
 

@@ -36,7 +36,10 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
      * until it is first written.
      */
     NODE(Type.SET, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET),
-    /** The register under test consists of two services that a stack deployment writes together. */
+    /**
+     * The linearizability test stores its value in two services, which one stack deployment writes
+     * together.
+     */
     STACK(Type.PUT, Type.PUT, Type.PUT, Type.SET, Type.SET, Type.REMOVE),
     SCOPE(Type.CREATE, Type.SET, Type.SET, Type.REMOVE);
 

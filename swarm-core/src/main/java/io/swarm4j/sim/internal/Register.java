@@ -70,8 +70,8 @@ record Register(int value, long version, boolean writtenSince) {
       case SET, INCREMENT -> value != ABSENT;
       case COMPARE_AND_SET ->
           value == call.seen().value() && call.seen().version() >= version + (writtenSince ? 1 : 0);
-      // Removing a stack or scope may succeed again, because the removal can be repeated while it
-      // is in progress.
+      // Removing a service succeeds only if it exists. Removing a stack or scope may succeed twice,
+      // because the request can be repeated while the first removal is in progress.
       case REMOVE -> value != ABSENT || call.kind() != Kind.SERVICE;
     };
   }

@@ -219,8 +219,9 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
-   * Deletes the previous snapshot and the segments that the new snapshot covers. Files that cannot
-   * be deleted now are deleted when the log is next opened.
+   * Deletes the files that a new snapshot has made obsolete. These are the previous snapshot and
+   * the log segments whose entries are all included in the new snapshot. Files that cannot be
+   * deleted now are deleted when the log is next opened.
    */
   private void dropWhatItCovers(long snapshotBefore) {
     try {

@@ -75,8 +75,9 @@ public final class Chronicle {
   private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
 
   /**
-   * The newest batch of commits is closed once it spans more than the history's age limit divided
-   * by this number.
+   * Limits the time that one batch of commits may span, as a fraction of the history's retention
+   * time. A new batch begins when the current batch spans more than the retention time divided by
+   * this number.
    */
   private static final int TIME_PARTS = 16;
 
@@ -103,8 +104,9 @@ public final class Chronicle {
   }
 
   /**
-   * Returns a change history with one more commit appended. Old commits that exceed the limits are
-   * dropped only when a batch of commits is packed (encoded compactly).
+   * Returns a copy of this history with one more commit appended. Commits that exceed the age or
+   * size limit are not dropped on every call. They are dropped only when a batch of commits is
+   * converted to the compact encoding.
    *
    * @param age how long commits are retained
    * @param size the maximum size of the history, in bytes

@@ -17,8 +17,8 @@ public record Noted(List<Change> changes, int weight) {
   private static final Noted NOTHING = new Noted(List.of(), 0);
 
   /**
-   * The minimum estimated size of a change of a service, node or volume in the change history, as a
-   * multiple of the size of a task update.
+   * The minimum estimated size of a change to a service, node or volume in the change history. The
+   * unit is the size of one task update.
    */
   private static final int WEIGHT_OF_OTHERS = 16;
 

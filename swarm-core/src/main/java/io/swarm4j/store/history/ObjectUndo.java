@@ -34,7 +34,8 @@ sealed interface ObjectUndo extends Undo
   }
 
   /**
-   * Undoes the deletion of an object, or the update of a volume, by restoring the previous object.
+   * Undoes a change by restoring the complete object as it was before. This is used for the
+   * deletion of an object, and also for the update of a volume.
    */
   record Deleted(StoreObject object) implements ObjectUndo {
     @Override

@@ -16,8 +16,8 @@ import java.util.List;
 public record Step(long revision, Instant at, List<Authored> authors, List<Undo> undos) {
 
   /**
-   * Returns the name of the user or client that requested this commit's change of an object, or an
-   * empty string if no named requester made the change.
+   * Returns the name of the user or client who changed the given object in this commit. Returns an
+   * empty string if no name was recorded for the change.
    */
   public String authorOf(Id id) {
     for (Authored authored : authors) {

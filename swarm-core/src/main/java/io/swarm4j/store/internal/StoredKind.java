@@ -82,8 +82,9 @@ public enum StoredKind {
     NONE,
     DELETION,
     /**
-     * A concurrent creation, deletion, or change of the user-specified fields of such an object
-     * conflicts with a write that a follower has forwarded.
+     * A write that a follower has forwarded to the leader is stale if an object of this kind has
+     * been created or deleted in the meantime. The write is also stale if the user-specified fields
+     * of such an object have changed.
      */
     SPEC
   }

@@ -99,8 +99,8 @@ public final class TaskErrors {
   }
 
   /**
-   * Returns whether the task received this content of the secret, as opposed to earlier content
-   * under the same name.
+   * Returns whether the task received the content that is now stored in {@code secret}. If the
+   * secret was written later, the task received older content under the same name.
    */
   private static boolean wasGiven(VersionedPayload secret, Task task) {
     TaskStatus.ContainerStatus container = task.status().container();

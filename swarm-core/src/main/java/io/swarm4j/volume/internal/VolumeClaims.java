@@ -309,9 +309,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Replaces a volume's claims, which record the service slots that use the volume. A volume
-   * without claims stays in the store because its node still has the data. It is deleted only if
-   * that node has been removed.
+   * Stores a new list of claims for a volume. Each claim records a replica of a service that uses
+   * the volume. A volume without claims normally stays in the store, because its node still has the
+   * data. Such a volume is deleted only if that node has been removed.
    */
   private static void keep(Transaction tx, Volume volume, List<Claim> claims) {
     if (claims.isEmpty() && tx.node(volume.home()) == null) {

@@ -197,8 +197,9 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns a message that explains why a task is tied to a node, such as {@code volume data of
-   * db.1 is on node w1}.
+   * Returns a message that names a task's volumes and the node that stores them, such as {@code
+   * volume data of db.1 is on node w1}. The message explains why the task cannot run on another
+   * node.
    */
   public static String text(State state, Task task, String hostname) {
     return "volume "

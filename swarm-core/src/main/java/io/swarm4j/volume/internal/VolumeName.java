@@ -13,9 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a local volume that a slot mounts. Placeholders in the name are expanded as the node
- * would expand them. Placeholders for secrets and configs are left unexpanded, so that their
- * content is never stored.
+ * The name of a node-local volume that one replica of a service mounts. The name may be a template,
+ * whose placeholders are expanded as the node would expand them. Placeholders for secrets and
+ * configs are not expanded, so that the content of a secret or config is never stored as part of a
+ * name.
  *
  * @param written the source of the mount as written in the spec
  */

@@ -25,8 +25,9 @@ final class NodeBook {
   }
 
   /**
-   * Records the addresses of a stored node as allocated, and returns the addresses that have
-   * another owner or are invalid.
+   * Marks the network addresses that are stored in a node object as allocated to that node. Returns
+   * the addresses that could not be marked, because they are invalid or are already allocated to
+   * something else.
    */
   List<Ip> restore(Node node) {
     List<Ip> refused = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.Map;
  * only after all others have been used.
  */
 final class Vnis {
-  private static final int FIRST = 4096; // Docker starts at the same number.
+  private static final int FIRST = 4096; // Docker's first VNI is also 4096.
   private static final int LAST = (1 << 24) - 1;
 
   private final Map<Integer, NetworkId> holders = new HashMap<>();

@@ -52,8 +52,10 @@ final class Waiters {
   }
 
   /**
-   * Records that some of the resource {@code key} has become free, so that the next {@link #retry}
-   * processes the allocations that wait for it.
+   * Records that a resource, such as a network's pool of addresses, has free capacity again. The
+   * next {@link #retry} processes the allocations that are waiting for that resource.
+   *
+   * @param key identifies the resource
    */
   void freed(Object key) {
     if (queues.containsKey(key)) {

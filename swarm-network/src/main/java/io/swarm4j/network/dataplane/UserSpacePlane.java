@@ -388,8 +388,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Returns a stage that completes once the balancer and the DNS server have applied a revision.
-   * The stage waits at most five seconds for each of them. May be called from any thread.
+   * Returns a stage that completes once the load balancer and the DNS server have applied the given
+   * revision of the swarm's state. The stage waits at most five seconds for each of them. This
+   * method may be called from any thread.
    */
   public CompletionStage<@Nullable Void> inForce(long revision) {
     return balanced(revision).thenCompose(done -> named());

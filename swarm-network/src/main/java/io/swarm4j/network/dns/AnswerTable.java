@@ -15,7 +15,12 @@ final class AnswerTable {
 
   private record Entry(byte[] key, int hash, long revision, Answer answer) {}
 
-  /** Returns the answer that was stored for this key and revision, or null if there is none. */
+  /**
+   * Returns the cached answer to a DNS question. Returns null if there is none, or if it was cached
+   * for another revision of the swarm's state.
+   *
+   * @param key holds the encoded question in its first {@code length} bytes
+   */
   @Nullable Answer get(byte[] key, int length, long revision) {
     Entry entry = slots[slot(key, length, hash(key, length))];
     return entry != null && entry.revision == revision ? entry.answer : null;

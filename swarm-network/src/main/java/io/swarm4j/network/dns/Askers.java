@@ -21,12 +21,11 @@ public interface Askers {
   boolean hasOwnServers(Holder asker);
 
   /**
-   * The DNS settings for the queries of a container that was connected to networks after its
-   * creation.
+   * The DNS settings for a container that was connected to further networks after its creation.
    *
-   * @param networks all swarm networks of the container, whose names it may resolve regardless of
-   *     the address from which it sends a query
-   * @param resolver the resolver for names outside the swarm; null to use the usual upstream
+   * @param networks all swarm networks of the container. The container may resolve the names on all
+   *     of them, whichever source address its query has
+   * @param resolver the DNS server for names outside the swarm, or null to use the usual upstream
    *     servers
    */
   record Outlook(List<NetworkId> networks, @Nullable InetSocketAddress resolver) {
@@ -37,8 +36,10 @@ public interface Askers {
   }
 
   /**
-   * Returns the networks and the fallback resolver to use for the DNS queries of a client's
-   * container. Returns null for an ordinary client, which is only on the networks of its one task.
+   * Returns the special DNS settings of the container that sent a query. Returns null for an
+   * ordinary container, which has one task and is only on the networks of that task.
+   *
+   * @param asker the task that owns the source address of the query
    */
   @Nullable Outlook outlook(Holder asker);
 

@@ -71,7 +71,8 @@ public final class ResolvConf {
     try {
       servers.add(new InetSocketAddress(Ip.parse(address).toInetAddress(), PORT));
     } catch (InvalidSpecException scoped) {
-      // Skip a link-local address with a zone, which is reachable only through that interface.
+      // Skips a link-local address with a zone, such as fe80::1%eth0. That name server is reachable
+      // only through the interface that the zone names.
     }
   }
 }

@@ -34,9 +34,9 @@ public final class AddressPool {
   private static final int WINDOW = 1 << 24;
 
   /**
-   * The maximum number of addresses that {@link #restore} skips when it advances {@link #fresh},
-   * the start of the never-used addresses. A restored address further ahead is recorded separately,
-   * so that the addresses before it still count as unused.
+   * The maximum number of addresses by which {@link #restore} advances {@link #fresh}. That field
+   * marks the start of the addresses that have never been used. If a restored address lies further
+   * ahead, it is recorded separately, so that the addresses before it still count as never used.
    */
   private static final int MAX_GAP = 1 << 16;
 
@@ -279,8 +279,8 @@ public final class AddressPool {
   }
 
   /**
-   * Releases {@code ip}. A reserved address returns to its service, and any other address becomes
-   * free.
+   * Releases {@code ip}. If a service has reserved the address for its tasks, that service becomes
+   * the owner again. Otherwise the address becomes free.
    *
    * @return false if {@code holder} does not own the address, in which case nothing changes
    */

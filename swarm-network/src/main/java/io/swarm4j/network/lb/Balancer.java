@@ -165,8 +165,8 @@ public final class Balancer implements AutoCloseable {
       try {
         loop.execute(work);
       } catch (RejectedExecutionException e) {
-        // Runs the work on this thread, which is safe because the stopped loop has no connections
-        // left.
+        // Runs the work on the calling thread, because the event loop has shut down. This is safe,
+        // because the loop has no connections left.
         work.run();
       }
     };

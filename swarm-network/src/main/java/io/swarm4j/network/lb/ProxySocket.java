@@ -58,8 +58,8 @@ final class ProxySocket implements Watcher {
   }
 
   /**
-   * Takes ownership of unsent bytes, which {@link #flush} must send before anything else is
-   * written.
+   * Stores the bytes that could not be written to the socket yet. This object takes ownership of
+   * the buffer. {@link #flush} must send these bytes before anything else is written.
    */
   void keep(ByteBuf rest) {
     unsent = rest;

@@ -111,8 +111,11 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the named benchmarks. Without names, returns all benchmarks if {@code smallest} is set,
-   * and otherwise those that run by default.
+   * Returns the benchmarks with the given names. If no name is given, returns the benchmarks that
+   * run by default.
+   *
+   * @param smallest whether the {@code --smallest} option was given. An empty list of names then
+   *     selects all benchmarks
    */
   static List<Benchmark> choose(List<String> names, boolean smallest) {
     return Stream.of(Benchmark.values())

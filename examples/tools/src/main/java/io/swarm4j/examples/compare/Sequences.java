@@ -110,7 +110,7 @@ final class Sequences {
                       : kind < 30 && update
                           ? Flags.REMOVALS
                           : kind < 50 && !runs ? Flags.ANY : Flags.HARMLESS));
-      // Detects a network option on a job, because Docker never releases the networks of a job's
+      // Omits network options for jobs, because Docker never releases the networks of a job's
       // tasks.
       boolean leaks = jobs.contains(service.toLowerCase(Locale.ROOT)) && flag.contains("--network");
       // Detects a relative mount path, so that the flag is left out. Docker and Swarm4J both accept

@@ -278,7 +278,8 @@ final class ClusterRun implements AutoCloseable {
       return "the fault ended after " + millis + " ms";
     }
     Duration takeover = cluster.awaitTakeover(member, held, since);
-    // A restore from a backup is not counted, because it has no guaranteed failover time.
+    // Counts the failover, and whether it met the guaranteed time. A restore from a backup is left
+    // out, because it has no guaranteed failover time.
     if (action != Action.RESTORE) {
       takeovers++;
       timely += takeover.compareTo(promised) <= 0 ? 1 : 0;

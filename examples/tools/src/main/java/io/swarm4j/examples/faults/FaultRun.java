@@ -261,9 +261,11 @@ final class FaultRun implements AutoCloseable {
   }
 
   /**
-   * Isolates an idle leader until the other managers have confirmed a write, and then for {@code
-   * millis} more. A stale read is most likely in this situation, because the old leader has no sign
-   * that its state is outdated.
+   * Cuts the leader off from the other managers, so that they elect a new leader. The isolation
+   * lasts until they have confirmed a write, and then for another {@code millis} milliseconds.
+   *
+   * <p>The clients send no writes to the old leader, so it has no sign that its state is outdated.
+   * This makes it most likely to serve a stale read.
    */
   private void replaceLeader(Step isolate, Step restore, long millis)
       throws IOException, InterruptedException {

@@ -65,7 +65,10 @@ final class Writes implements AutoCloseable {
     unknown++;
   }
 
-  /** Reads the counter, and counts a lost write if it is lower than the last confirmed value. */
+  /**
+   * Reads the counter that this client keeps in a service label. If the counter is lower than the
+   * last value that the swarm confirmed, this method counts one lost write.
+   */
   synchronized void check() {
     String text = swarm.services().get(SERVICE).spec().labels().get(LABEL);
     if (text == null || Integer.parseInt(text) < confirmed) {

@@ -135,11 +135,12 @@ public final class AdmissionRun {
   }
 
   /**
-   * Runs a request, and rewrites the objects that it wrote according to the admission hooks'
-   * decisions.
+   * Runs a request in a transaction, and applies the decisions of the admission hooks to the
+   * objects that the request wrote. If a hook has modified an object, the modified object replaces
+   * the original in the transaction.
    *
-   * @param recheck validates an object that a hook has changed
-   * @throws Pending if the request made a change that the hooks have not reviewed
+   * @param recheck validates an object that a hook has modified
+   * @throws Pending if the request made a change that the hooks have not reviewed yet
    */
   <T> T run(StoreTransaction tx, Supplier<T> request, BiConsumer<State, Change> recheck) {
     int start = tx.size();

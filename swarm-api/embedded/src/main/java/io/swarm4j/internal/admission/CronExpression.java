@@ -166,8 +166,10 @@ public final class CronExpression {
   }
 
   /**
-   * Parses one field and returns its values for each of the expression's {@code count}
-   * alternatives. A field without {@code |} has the same values in all alternatives.
+   * Parses one field of a cron expression, and returns the field's values for each of {@code count}
+   * schedules. An expression can combine several schedules with {@code |}. For example, {@code 0|30
+   * 9|12 * * *} means 9:00 and 12:30. A field without {@code |} has the same values in all
+   * schedules.
    */
   private List<Values> alternatives(Field field, String text, int count) {
     List<Values> all = Stream.of(text.split("\\|", -1)).map(each -> list(field, each)).toList();

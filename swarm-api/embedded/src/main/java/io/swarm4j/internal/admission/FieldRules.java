@@ -57,7 +57,12 @@ final class FieldRules<C> {
     return when(type, components, Object.class, value -> true, "");
   }
 
-  /** Forbids setting the space-separated {@code components} of a record type. */
+  /**
+   * Adds a rule that forbids setting some fields of a Java record type.
+   *
+   * @param components the names of the fields, separated by spaces
+   * @param accepted the text with which the error describes what is allowed
+   */
   FieldRules<C> closed(Class<?> type, String components, String accepted) {
     return when(type, components, Object.class, value -> false, accepted);
   }

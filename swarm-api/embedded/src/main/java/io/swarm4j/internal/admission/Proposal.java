@@ -46,7 +46,10 @@ record Proposal(
   /** The parameters of a job run. */
   record Parameters(Map<String, String> values) {}
 
-  /** The user-specified part of a stored object. */
+  /**
+   * The part of a stored object that users specify, such as the spec of a service or the quota of a
+   * scope. It comes with the object's kind and name.
+   */
   private record Specified(String kind, String name, Object spec) {
     static @Nullable Specified of(@Nullable StoreObject object) {
       if (object instanceof Service service && !service.isRemoved()) {

@@ -52,7 +52,10 @@ final class QuotaUsage {
    */
   private final Map<String, Long> slotVolumes = new HashMap<>();
 
-  /** The lower-case names of the jobs that must run before a pending service update can proceed. */
+  /**
+   * The names of the jobs that service updates are currently waiting for, in lower case. An update
+   * policy can require jobs to run before any task is replaced.
+   */
   private final Set<String> expectedJobs = new HashSet<>();
 
   QuotaUsage(State whole, Collection<StoreObject> objects) {

@@ -68,9 +68,10 @@ final class TaskCopies {
   private final Map<Key, Expansion> expansions = new ConcurrentHashMap<>();
 
   /**
-   * Returns the bytes that nodes keep for all current and desired tasks of a service. Each task
-   * that has not terminated counts with its own size or the size of its replacement, whichever is
-   * larger.
+   * Estimates how many bytes the nodes need for the secrets, configs and expanded templates of a
+   * service's tasks. The estimate covers the existing tasks and the tasks that are still to be
+   * created. A task that has not terminated counts with its own size or the size of its
+   * replacement, whichever is larger.
    */
   long of(State whole, Service service) {
     State own = whole.in(service.scope());

@@ -88,8 +88,10 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
   }
 
   /**
-   * Returns whether {@code next} repeats the spec of an update that was aborted or rolled back,
-   * ignoring the number of replicas.
+   * Returns whether {@code next} is the same spec as {@code abandoned}, apart from the number of
+   * replicas.
+   *
+   * @param abandoned the spec of an earlier update that was aborted or rolled back
    */
   private static boolean isAgain(ServiceSpec abandoned, ServiceSpec next, ServiceSpec asked) {
     ServiceSpec counted = next.withTask(next.task().withForceUpdate(asked.task().forceUpdate()));

@@ -129,9 +129,9 @@ public final class CallQueue implements Reconciler {
   }
 
   /**
-   * Returns the change to a job that a newly queued call will cause when its run starts, or null if
-   * {@code change} does not queue a call. Admission hooks and storage budgets evaluate the queued
-   * call as if it were that run.
+   * Converts a queued request to run a job into the change that the job will undergo when that run
+   * starts. Admission hooks and storage limits evaluate this change instead of the queued request.
+   * Returns null if {@code change} does not queue such a request.
    */
   public static @Nullable Change asRun(Transaction tx, Change change) {
     ServiceId id = change.before() == null ? jobOf(change.latest()) : null;

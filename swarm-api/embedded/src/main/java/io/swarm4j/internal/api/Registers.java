@@ -76,9 +76,10 @@ public final class Registers implements RegisterClient {
   }
 
   /**
-   * Returns a client for an existing swarm. Closing the client does not close the swarm.
+   * Returns a client that runs the operations of the linearizability test against an existing
+   * swarm. Closing the client does not close the swarm.
    *
-   * @param node the host name of the node whose labels serve as registers
+   * @param node the host name of the node whose labels the test reads and writes
    */
   public static Registers of(Swarm swarm, String node) {
     return new Registers(swarm, node, () -> {});

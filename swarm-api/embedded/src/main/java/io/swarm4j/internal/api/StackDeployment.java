@@ -231,7 +231,8 @@ final class StackDeployment {
       created.add("service " + wanted.name());
       return;
     }
-    // A compose file does not record which fields an API client omitted, so keep the stored value.
+    // Keeps the stored list of the fields that an Engine API client omitted from the spec, because
+    // a compose file has no such list.
     asked = asked.withLeftOut(present.spec().leftOut());
     AppliedSpec applied = AppliedSpec.of(present, asked, pins, admission, false);
     ServiceSpec spec = applied.spec();

@@ -35,7 +35,9 @@ public record StackRemoval(String stack, List<Service> services, List<Id> rest) 
   private static final Logger LOG = LoggerFactory.getLogger(StackRemoval.class);
 
   /**
-   * Marks all services of the stack as removed, and returns the removal for the second step.
+   * Begins to remove a stack by marking all its services as removed. After their tasks have
+   * stopped, call {@link #finish} on the result to delete the stack's networks, secrets and
+   * configs.
    *
    * @throws NotFoundException if no object belongs to the stack
    */

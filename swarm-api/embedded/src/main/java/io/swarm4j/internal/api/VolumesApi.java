@@ -58,9 +58,9 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(
         tx -> {
-          // If the swarm does not store volume objects yet, look the volume up among those derived
-          // from the rest of the state, so that the error explains why the volume cannot be
-          // removed.
+          // A swarm at a low feature level does not store volume objects. In that case, this
+          // derives the volumes from the existing tasks. The error then explains why the volume
+          // cannot be removed, instead of saying that it does not exist.
           List<Volume> all =
               VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
           Volume found = Lookup.volume(all, volume);

@@ -123,7 +123,10 @@ final class Members {
         .orElse(View.EMPTY);
   }
 
-  /** Returns the feed of changes to the state that {@link #known} returns. */
+  /**
+   * Returns a feed of the changes to the swarm's state. The feed corresponds to the snapshots that
+   * {@link #known} returns.
+   */
   ChangeFeed feed() {
     ChangeFeed ofAll = merged;
     return ofAll != null ? ofAll : leader().store().feed();

@@ -155,7 +155,10 @@ public final class LeavingTasks {
             + " (would help: a higher swarm4j.moves.max-missing)";
   }
 
-  /** Returns the reason why a task that must leave its node has no replacement task yet. */
+  /**
+   * Returns a message that explains why no replacement has been created yet for a task that must
+   * move off its node.
+   */
   private String beforeItsMove(Service service, Task task) {
     Task failed =
         latest(

@@ -45,8 +45,9 @@ final class Coverage {
   }
 
   /**
-   * Returns the reason why the traffic of some live task would escape the given fault rules, or an
-   * empty optional if the rules reach all tasks.
+   * Checks whether the given network fault rules can be applied to the traffic of all live tasks.
+   * Returns the reason why one task's traffic cannot be intercepted, or an empty optional if there
+   * is no such task.
    */
   Optional<String> gap(List<Rule> rules) {
     return tasks.live().stream().flatMap(task -> gap(rules, task).stream()).findFirst();

@@ -61,8 +61,8 @@ public final class FaultInjection implements AutoCloseable {
   }
 
   /**
-   * Makes all relays apply the current rules, and waits until they have done so. The wait cannot be
-   * interrupted.
+   * Applies the current network fault rules to all relays that forward the traffic of tasks, and
+   * waits until that is done. The wait cannot be interrupted.
    */
   private void enforce() {
     relayLoop

@@ -91,8 +91,9 @@ final class LocalTasks {
   }
 
   /**
-   * Returns the addresses to which the task may connect without a relay, or null if it may connect
-   * to any address. This method may block.
+   * Returns the addresses to which the task may connect directly, bypassing the relays that inject
+   * network faults. Each address is mapped to the reason why the task may connect to it. Returns
+   * null if the task may connect directly to any address. This method may block.
    */
   @Nullable Map<InetSocketAddress, String> destinations(LocalTask task) {
     Supplier<Map<InetSocketAddress, String>> known = destinations.get(task.id());

@@ -87,8 +87,8 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
   }
 
   /**
-   * Returns the peer for a task. This uses the cluster state, so it also works for a task that was
-   * lost with its node.
+   * Returns the node, service and name by which network fault rules identify a task. The task is
+   * looked up in the swarm's state, so this also works for a task whose node has been lost.
    */
   Peer peerOf(TaskId id) {
     View view = views.get();

@@ -67,8 +67,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
    *
    * @param localhost whether published ports are also opened on 127.0.0.1
    * @param neighbours the other machines of the swarm
-   * @param earlier supplies the data plane that this process started while the leader was on
-   *     another machine, or null if there is none
+   * @param earlier supplies a data plane that this process is already running, or null if there is
+   *     none. The process may have started one while the leader was on another machine
    */
   public LeaderNetwork(
       String name,

@@ -191,9 +191,11 @@ public final class DryRun implements AutoCloseable {
   }
 
   /**
-   * Returns the sentence of a plan that says how many tasks cannot leave a node, and after what
-   * time they would be stopped. Without a drain, each task has its own timeout that starts when it
-   * is due to move, so for several tasks {@code limit} is only a lower bound.
+   * Returns the remark that a dry run shows when tasks cannot be moved off a node. It says how many
+   * tasks are affected, and after what time they would be stopped.
+   *
+   * <p>If the node is not being drained, each task has its own timeout, which starts when that task
+   * is due to move. For several tasks, {@code limit} is then only a lower bound.
    */
   private static String remark(int tasks, boolean drained, Duration limit) {
     return (tasks == 1 ? "one task cannot" : tasks + " tasks cannot")

@@ -182,8 +182,9 @@ public final class ControllerCall {
   }
 
   /**
-   * Returns whether the controller call changed nothing, only records, or other objects such as
-   * services. The value is valid once the call has succeeded.
+   * Returns what this invocation of the user's controller has changed. It changed either nothing,
+   * or only user-defined records in the store, or other objects such as services. The result is
+   * valid once the invocation has succeeded.
    */
   Effect effect() {
     return effect;
@@ -198,8 +199,8 @@ public final class ControllerCall {
   }
 
   /**
-   * Returns whether the call has started, and may therefore already have taken its snapshot of the
-   * state.
+   * Returns whether this invocation of the user's controller has started. If it has, it may already
+   * have taken its snapshot of the swarm's state.
    */
   boolean hasBegun() {
     return begun;

@@ -42,8 +42,8 @@ final class ControllerFeedback {
   }
 
   /**
-   * The kind of objects that a controller call changed: nothing, only records, or other objects
-   * such as services.
+   * Describes what one invocation of a user's controller has changed. It changed either nothing, or
+   * only user-defined records in the store, or other objects such as services.
    */
   enum Effect {
     NONE,

@@ -179,7 +179,10 @@ final class Draft {
     }
   }
 
-  /** Requests that the image tag of a spec be resolved to a digest before the commit. */
+  /**
+   * Records that the image tag in a service spec must be resolved to a digest before this
+   * transaction commits.
+   */
   void resolve(ServiceSpec spec) {
     unresolved.add(spec);
   }

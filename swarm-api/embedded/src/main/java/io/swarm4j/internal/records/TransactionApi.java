@@ -43,11 +43,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link SwarmTransaction} by recording reads and writes in a {@link Draft}.
  *
- * <p>The methods run on the thread of the user's function. Each write becomes a deferred step that
- * runs during the commit, so most validation errors surface only then. The steps use the same code
- * as the non-transactional API, and never call user code. All mutable state is in the draft.
+ * <p>The methods run on the thread of the function that the user passed as the transaction. Writes
+ * are only recorded there, and are executed during the commit. Most validation errors therefore
+ * appear only at the commit. The recorded writes use the same code as the non-transactional API,
+ * and never call user code. All mutable state is in the draft.
  *
- * @param host the host of the calling user
+ * @param host the backend of the {@code Swarm} API through which the user started the transaction
  * @param scope the scope in which the names of services, networks, secrets and configs are resolved
  */
 public record TransactionApi(Host host, Draft draft, String scope, boolean ofController)

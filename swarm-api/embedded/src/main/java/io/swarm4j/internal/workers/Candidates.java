@@ -40,9 +40,10 @@ final class Candidates {
   }
 
   /**
-   * Chooses among the nodes' declarations of one singleton, shard or job, and returns the spec that
-   * its service should have. Labels in the spec record the chosen declaration and the order of the
-   * known declarations.
+   * Returns the spec for a service that the application declares in its code, such as a singleton
+   * or a job. The nodes may declare different specs for the service, and this method chooses one of
+   * them. It records its choice in the labels of the returned spec, together with the order of all
+   * known declarations from oldest to newest.
    *
    * @param present the service's current spec, or null if the service does not exist
    */
@@ -62,8 +63,9 @@ final class Candidates {
             .max(age)
             .orElse(declared.getOrDefault(labels.get(WorkerLabels.DECLARATION), newest));
     seen.remove(newest.fingerprint());
-    // Moves the winning declaration to the end of the recorded order. After a downgrade, the
-    // abandoned declaration then counts as older.
+    // Moves the newest spec that the nodes declare to the end of the list, which is ordered from
+    // oldest to newest. After the application has been downgraded, the spec that it no longer
+    // declares then counts as older.
     seen.add(newest.fingerprint());
     for (String old : List.copyOf(seen)) {
       if (seen.size() > MAX_REMEMBERED && !declared.containsKey(old)) {

@@ -14,8 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One version of the service spec of a singleton, shard or job, as the application on a node
- * declares it.
+ * A service spec that the application on a node has declared in its code. Applications declare
+ * singletons, sharded services and jobs in this way. Different nodes may declare different specs
+ * for the same service.
  *
  * @param fingerprint a hash of the encoded spec, which is equal on all nodes that declare the same
  *     spec

@@ -129,9 +129,10 @@ public final class WorkerSpecs {
   }
 
   /**
-   * Applies a user's customization to the service spec of a declared worker (a singleton, shard or
-   * job that the application declares in code), and validates the customized spec. The label with
-   * the worker's kind is restored, because the function may replace all labels.
+   * Applies a user's function to a service spec, and validates the result. The spec belongs to a
+   * singleton, sharded service or job that the application declares in its code. A label records
+   * which of these kinds it is. This method restores that label, because the function may replace
+   * all labels.
    */
   public static ServiceSpec customized(ServiceSpec spec, UnaryOperator<ServiceSpec> change) {
     ServiceSpec changed = change.apply(spec);

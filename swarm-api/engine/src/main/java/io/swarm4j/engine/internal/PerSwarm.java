@@ -7,9 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lazily creates and caches one resource for the swarm that a node currently belongs to. The
- * resource is closed and recreated when the node joins another swarm or becomes a manager again.
- * This class is thread-safe.
+ * Caches a closeable object that depends on the node's current swarm, such as a watcher of that
+ * swarm. The object is created on first use. It is closed and created again after the node has
+ * joined another swarm or has become a manager again. This class is thread-safe.
  */
 public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   private final NodeSeat seat;

@@ -64,8 +64,8 @@ public record TaskContainers(
   }
 
   /**
-   * Returns the tasks on this node that have or had a container. For a tenant, the tasks on all
-   * nodes are returned.
+   * Returns the tasks on this node that have or had a container. If the API client is a tenant, the
+   * result includes such tasks on all nodes.
    */
   public List<Task> here() {
     return self == null ? everywhere() : on(self);

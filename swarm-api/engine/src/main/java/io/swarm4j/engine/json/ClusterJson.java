@@ -135,9 +135,10 @@ public final class ClusterJson {
   }
 
   /**
-   * Returns the root certificate to rotate to, or null if the request asks for no rotation. {@code
-   * ForceRotate} forces a rotation only if it differs from the stored value, so resending a spec
-   * does not rotate again.
+   * Returns the new root certificate that a swarm update request asks for, or null if it asks for
+   * no rotation. The {@code ForceRotate} counter in the request forces a rotation only if it
+   * differs from the counter in the stored spec. Sending the same spec again therefore does not
+   * rotate again.
    */
   private static NewSecrets.@Nullable Root root(Fields authority, ClusterSpecBuilder spec) {
     Map<String, Long> settings = new LinkedHashMap<>(spec.raftSettings());

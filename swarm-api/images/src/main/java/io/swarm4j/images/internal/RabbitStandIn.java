@@ -58,7 +58,8 @@ public final class RabbitStandIn implements StandIn {
                     new UnavailableException(
                         "RabbitMQ is not installed: run `apt install rabbitmq-server` or `brew"
                             + " install rabbitmq`, or put the folder of rabbitmq-server on the PATH"));
-    // Packages have the version in the path. Asking for it would start an Erlang VM.
+    // Reads the RabbitMQ version from the installation path if possible, as packages include it
+    // there. Asking rabbitmqctl would start an Erlang VM.
     Matcher inPath = VERSION.matcher(binary.toString());
     String version =
         inPath.find() ? inPath.group() : StandIn.versionOf(binary.resolveSibling("rabbitmqctl"));

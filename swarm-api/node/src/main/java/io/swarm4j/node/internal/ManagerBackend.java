@@ -93,9 +93,9 @@ record ManagerBackend(
   }
 
   /**
-   * Returns a fault for each health probe that this node's runtime cannot run. In a swarm with
-   * several nodes the result is empty, because the commands that other nodes support are not known
-   * here.
+   * Returns a validation error for each health probe of the spec that can never succeed on this
+   * node, for example because its command does not exist. Returns an empty list if the swarm has
+   * several nodes, because this manager does not know which commands the other nodes have.
    */
   @Override
   public List<Fault> unanswerable(State state, ContainerSpec spec) {

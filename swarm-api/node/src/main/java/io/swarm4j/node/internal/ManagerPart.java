@@ -382,8 +382,8 @@ public final class ManagerPart implements AutoCloseable {
    */
   ManagerBackend backend(
       Runtime runtime, ManagerClient client, BooleanSupplier connected, PeerCheck peers) {
-    // Registers the pending reads last so that they are closed first, because their readers wait
-    // for the manager's loop.
+    // Registers the read barrier last, so that it is closed first. The reads that are pending in
+    // the barrier wait for the manager's loop.
     resources.own(reads);
     return new ManagerBackend(
         this,

@@ -333,7 +333,8 @@ public final class NodeDirectory implements AutoCloseable {
         try {
           return Certificates.readKey(sealOf(key).open(ByteBuffer.wrap(bytes), KEY_CONTEXT));
         } catch (CorruptDataException another) {
-          // The block was sealed with another key, so the loop tries the next one.
+          // This unlock key does not decrypt this copy of the private key, so the loop tries the
+          // next unlock key.
         }
       }
     }

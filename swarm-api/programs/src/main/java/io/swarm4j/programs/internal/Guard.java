@@ -30,9 +30,11 @@ final class Guard implements AutoCloseable {
   private static final long END_SECONDS = 2;
 
   /**
-   * The watchdog's script. Each input line lists all running tasks as {@code PID:LIMIT}, where the
-   * limit is the resource limit that marks the task's processes. The script retries {@code rm}
-   * once, because a killed process may write files for another moment.
+   * The shell script that kills the running tasks when this JVM dies. Each input line lists all
+   * running tasks as {@code PID:LIMIT}. {@code LIMIT} is the value of a resource limit that
+   * identifies the task. All of the task's processes inherit it, so the script can find them in
+   * {@code /proc}. The script retries {@code rm} once, because a killed process may write files for
+   * another moment.
    */
   private static final String SCRIPT =
       """

@@ -67,7 +67,8 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
                   text.append("printenv " + quoted(name) + " >/dev/null || export ")
                       .append(quoted(name + "=" + expand.apply(value)) + "\n"));
       text.append("[ $# -gt 0 ] || set -- " + line(command.args().stream().map(expand).toList()));
-      // Reset PATH. With the task's PATH, the script could find itself instead of the real command.
+      // Makes the generated wrapper script reset PATH before it runs the real command. The task's
+      // PATH includes the wrapper, which could otherwise call itself.
       text.append("\nPATH=" + quoted(searchPath) + "\nexec " + line(words) + " \"$@\"\n");
       Files.createDirectories(bin());
       Files.setPosixFilePermissions(

@@ -88,8 +88,9 @@ final class ProgramTask implements TaskExtension {
   private final List<String> jvmOptions;
 
   /**
-   * The host's {@code PATH} and the paths of the image's executables. These are never rewritten,
-   * even if they are below the target of a mount.
+   * The strings that {@code expand} must leave unchanged, because they refer to files of the host.
+   * These are the host's {@code PATH} and the paths of the image's executables. Other paths below
+   * the target of a mount are translated to the mount's real location.
    */
   private final Set<String> ofMachine = new HashSet<>();
 

@@ -30,7 +30,8 @@ final class ShortPaths implements AutoCloseable {
   }
 
   /**
-   * Returns the folder that contains the links, or an empty optional if it could not be created.
+   * Returns the folder that contains the symbolic links to the tasks' temporary folders. Returns an
+   * empty optional if that folder could not be created.
    */
   Optional<Path> folder() {
     return Optional.ofNullable(links);

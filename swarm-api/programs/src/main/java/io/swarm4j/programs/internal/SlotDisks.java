@@ -118,8 +118,8 @@ final class SlotDisks {
     }
 
     /**
-     * Releases this task's files, so that the task that replaces it can use them. This method is
-     * idempotent.
+     * Ends the task's exclusive use of its writable files and anonymous volumes, so that a
+     * replacement task can use them. This method is idempotent.
      */
     void release() {
       synchronized (SlotDisks.this) {

@@ -25,12 +25,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the network view of one program: it resolves names, and maps the program's destinations
- * to addresses on this machine.
+ * Resolves host names for the program that one task runs. It also translates the addresses that the
+ * program connects to into real addresses on this machine.
  *
- * <p>A socket can bind only one address. A program therefore listens on the first address of its
- * task, and other programs use that address on all of the task's networks. Thread-safe; methods may
- * block.
+ * <p>A task has an address on each of its networks, but a socket can bind only one address. The
+ * program therefore listens on the task's first address, and other programs use that address on all
+ * of the task's networks.
+ *
+ * <p>This class is thread-safe. Its methods may block.
  */
 final class TaskNetwork {
   private static final Ip MACHINE = Ip.v4(127, 0, 0, 1);

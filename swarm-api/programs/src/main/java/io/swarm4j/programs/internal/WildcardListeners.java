@@ -29,13 +29,17 @@ record WildcardListeners(List<String> sockets) {
             .filter(cells -> Integer.parseInt(cells[1].split(":")[1], 16) == port)
             .forEach(cells -> found.add("socket:[" + cells[INODE] + "]"));
       } catch (IOException | UncheckedIOException absent) {
-        // The table is missing if the system is not Linux or has no IPv6.
+        // Skips this file. It is missing if the system is not Linux, and /proc/net/tcp6 is also
+        // missing without IPv6.
       }
     }
     return new WildcardListeners(found);
   }
 
-  /** Returns whether the process or one of its descendants owns one of these sockets. */
+  /**
+   * Returns whether the given process or one of its descendants owns one of the listening sockets
+   * that {@link #on} found.
+   */
   boolean areOf(Process leader) {
     return Stream.concat(Stream.of(leader.toHandle()), leader.descendants()).anyMatch(this::areOf);
   }

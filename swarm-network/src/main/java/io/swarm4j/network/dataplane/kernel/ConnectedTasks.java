@@ -44,8 +44,10 @@ final class ConnectedTasks {
   }
 
   /**
-   * Returns a future that completes once the task and all other tasks expected in its container are
-   * ready, or after a timeout of a few seconds. May be called from any thread.
+   * Returns a future that completes once the task's network namespace can translate the virtual
+   * addresses of services. It also waits for the other tasks that {@link #expect} has announced for
+   * the same container. The future completes anyway after a timeout of a few seconds. This method
+   * may be called from any thread.
    */
   CompletableFuture<Void> await(TaskId task) {
     return expected.isEmpty()

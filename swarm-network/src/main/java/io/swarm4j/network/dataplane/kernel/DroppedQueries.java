@@ -10,9 +10,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The part of the host's {@link NatTable} that detects a firewall between tasks and their DNS
- * server. It records the bridges from which queries recently arrived, once before and once after
- * all filter chains.
+ * Detects a host firewall that drops the DNS queries of tasks. This class adds two sets to the
+ * host's {@link NatTable}, which record the bridges from which queries have recently arrived. One
+ * set is filled before all filter chains, and the other after them. A bridge that is only in the
+ * first set has had its queries dropped.
  */
 final class DroppedQueries {
   private static final String ASKED = "asked";

@@ -157,8 +157,8 @@ final class HostRouting {
     Set<String> present = present(family);
     List<String> commands = new ArrayList<>();
     for (String entry : without(wanted, present)) {
-      // Declare the rule as the kernel's, because systemd-networkd deletes all other rules that it
-      // did not create.
+      // Adds each routing rule with "protocol kernel". systemd-networkd deletes the rules that it
+      // did not create, unless they have that protocol.
       commands.add(
           entry.startsWith("rule")
               ? entry.replaceFirst(" ", " add ") + " protocol kernel"

@@ -77,7 +77,10 @@ final class Ipsec {
     }
   }
 
-  /** Removes the states, policies and packet marks that the new configuration no longer needs. */
+  /**
+   * Finishes the change from one IPsec configuration to the next. Removes the security
+   * associations, policies and packet marking rules that the new configuration no longer needs.
+   */
   void end(Encryption before, Encryption after, EncryptionTable table, EncryptionTable next) {
     if (!table.with(next).equals(next)) {
       nft(next);

@@ -150,19 +150,20 @@ public record KernelConfig(
   }
 
   /**
-   * The settings that isolate the tasks of named scopes (tenants) on a node.
+   * The settings that isolate the tasks of tenants on one node. A tenant is any scope other than
+   * the default scope.
    *
-   * @param overlays the VXLAN identifiers of the overlay networks that belong to named scopes
-   * @param nodes the addresses of all nodes, which the tenants' tasks may reach only at the ports
-   *     in {@code mesh} and {@code routers}
-   * @param engines the subnets of the bridges of all Docker Engines; no subnet contains another
+   * @param overlays the VXLAN identifiers of the tenants' overlay networks
+   * @param nodes the addresses of all nodes. The tenants' tasks may reach these addresses only at
+   *     the ports in {@code mesh} and {@code routers}
+   * @param engines the subnets of the bridges of all Docker Engines. No subnet contains another
    * @param mesh the ports that are published on all addresses of all nodes
-   * @param routers the host-mode ports of routers, which are services such as reverse proxies that
-   *     may reach all tenants
-   * @param callers the addresses of nodes and routers on the ingress network, which may connect to
-   *     the tenants' tasks
-   * @param links the ingress network address of each tenant's task on this node that has one, by
-   *     network namespace
+   * @param routers the ports that routers publish in host mode. A router is a service that may
+   *     reach all tenants, such as a reverse proxy
+   * @param callers the addresses that nodes and routers have on the ingress network. These
+   *     addresses may connect to the tenants' tasks
+   * @param links maps the network namespace of a tenant's task on this node to the task's address
+   *     on the ingress network. Tasks without such an address are omitted
    */
   public record Isolation(
       List<Integer> overlays,

@@ -430,8 +430,8 @@ public final class KernelNode {
         .thenComposeAsync(
             found -> {
               if (!namespace.equals(joining.get(task))) {
-                // Skips the setup, because the task has left this namespace in the meantime, or its
-                // container has restarted in another namespace.
+                // Does not configure this network namespace, because it is outdated. The task has
+                // left it in the meantime, or the container has restarted in another namespace.
                 return touch();
               }
               intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));

@@ -133,14 +133,15 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Changes the addresses that this node uses for overlay traffic. The change takes effect with the
-   * next configuration, which is applied in full.
+   * Changes the addresses that this node uses for overlay traffic. The change takes effect when the
+   * next configuration is applied. That configuration is applied in full, not incrementally.
    *
    * @param local the host address from which overlay packets are sent
-   * @param advertised the address to which other nodes send; it differs from {@code local} behind
-   *     NAT
-   * @param probePort the local UDP port that receives the probes, which are datagrams for the VXLAN
-   *     port that begin with {@link #probeHeader}; 0 for none
+   * @param advertised the address to which other nodes send overlay packets. It differs from {@code
+   *     local} behind NAT
+   * @param probePort the local UDP port that receives probes, or 0 for none. A probe is a datagram
+   *     that tests the connectivity between two nodes. It is sent to the VXLAN port and begins with
+   *     {@link #probeHeader}
    */
   public void useDataPath(Ip local, Ip advertised, int probePort) {
     loop.execute(

@@ -155,9 +155,10 @@ final class KernelPlanner {
   }
 
   /**
-   * Returns the DNS settings of the tasks that need special treatment, as computed by the last call
-   * of {@link #config}. These are the tasks that share a container with other tasks, or whose DNS
-   * queries are redirected.
+   * Returns the DNS settings of the tasks that cannot use the default settings, as computed by the
+   * last call of {@link #config}. A task has its own settings if its container's DNS queries are
+   * redirected. It also has them if its container has several tasks, which happens when networks
+   * are connected to a container after its creation.
    */
   Map<TaskId, Outlook> outlooks() {
     return outlooks;

@@ -93,7 +93,10 @@ final class Overlays {
     return changed;
   }
 
-  /** Removes a network from the cache, and returns whether this node uses or used that network. */
+  /**
+   * Discards the cached configuration of an overlay network. Returns true if a configuration was
+   * cached, or if this node currently has an address on the network.
+   */
   private boolean forget(NetworkId network, State state) {
     boolean known = parts.remove(network) != null;
     if (known) {

@@ -78,10 +78,12 @@ record ServiceShare(
   }
 
   /**
-   * Returns the address of a backend task to which a published port forwards connections. For a
-   * tenant's task on this node, this is its address on the network of its default route instead of
-   * the ingress network. The reason is that a task on this node sees the client's real address, and
-   * therefore replies through its default route.
+   * Returns the address at which a published port forwards connections to a backend task. This is
+   * normally the task's address on the ingress network.
+   *
+   * <p>A tenant's task on this node is an exception. It sees the client's real address, and
+   * therefore replies through its default route. For such a task, the result is its address on the
+   * network that carries the default route.
    */
   private static Ip entrance(Backend backend, NodeId node, State state) {
     Task task = backend.node().equals(node) ? state.task(backend.task()) : null;

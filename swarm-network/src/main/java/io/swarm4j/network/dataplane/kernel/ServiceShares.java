@@ -105,7 +105,10 @@ final class ServiceShares {
     return all;
   }
 
-  /** Returns the ports that are open on all addresses of all nodes, without their targets. */
+  /**
+   * Returns the ports that services publish on all addresses of all nodes. The returned entries do
+   * not list the tasks to which the ports forward connections.
+   */
   List<PublishedPort> mesh() {
     List<PublishedPort> all = mesh;
     if (all == null) {

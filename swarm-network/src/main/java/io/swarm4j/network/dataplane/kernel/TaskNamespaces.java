@@ -47,10 +47,10 @@ final class TaskNamespaces {
   }
 
   /**
-   * Recreates the swarm's tables in the namespace of each task.
+   * Recreates the swarm's nftables tables in the network namespace of each task.
    *
-   * @param withFlows whether the kernel supports the nftables features that {@link StaleFlows}
-   *     needs
+   * @param withFlows whether the kernel has the nftables features with which {@link StaleFlows}
+   *     redirects UDP flows away from tasks that are gone
    */
   void replace(List<LocalTask> tasks, boolean withFlows) {
     movesFlows = withFlows;

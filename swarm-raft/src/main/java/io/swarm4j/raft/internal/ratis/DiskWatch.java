@@ -37,8 +37,10 @@ public final class DiskWatch implements AutoCloseable {
     Written written();
 
     /**
-     * Returns whether the member has a log entry or a term that is newer than {@code written}, so
-     * that a write is pending.
+     * Returns whether this Raft member is waiting for a disk write. This is the case if it has a
+     * log entry or a term that is newer than {@code written}.
+     *
+     * @param written the last entry index and term that the member has synced to disk
      */
     boolean hasMoreThan(Written written);
 

@@ -75,9 +75,10 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   public record Leader(String id, InetSocketAddress address) {}
 
   /**
-   * Starts watching the leader. Until this method is called, closed streams are ignored.
+   * Starts watching for the exit of the leader's process. Before this call, nothing happens when
+   * the leader's AppendEntries stream closes.
    *
-   * @param ownLoop the loop on which the leader is probed; it is closed together with this watch
+   * @param ownLoop the loop on which the leader is probed. It is closed together with this watch
    */
   public void begin(Follower newFollower, Loop ownLoop) {
     follower = newFollower;

@@ -43,7 +43,7 @@ final class QuietLoggers {
         case "ch.qos.logback.classic.Logger" -> logback(logger);
         case "org.apache.logging.slf4j.Log4jLogger" -> log4j(logger.getClass().getClassLoader());
         default -> {
-          // Other logging backends keep their configured level.
+          // Leaves the log level unchanged if the backend is neither Logback nor Log4j.
         }
       }
     } catch (ReflectiveOperationException | LinkageError other) {

@@ -58,7 +58,8 @@ public final class QuorumCheck {
   public Round begin() {
     Round round = new Round();
     for (RaftPeer member : division.ratis().getRaftConf().getCurrentPeers()) {
-      // Starts the query. Its future can be ignored here, because the round keeps it.
+      // Starts asking the member for its Raft term. The returned future is not needed here, because
+      // the Round object stores it.
       var unused = round.termOf(member);
     }
     return round;

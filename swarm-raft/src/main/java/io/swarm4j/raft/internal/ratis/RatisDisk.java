@@ -44,8 +44,10 @@ public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
   }
 
   /**
-   * Returns the follower that has written the most entries, if a majority is ahead of this leader's
-   * disk. This relies on Ratis listing the followers and their match indexes in the same order.
+   * Returns the follower that should take over from this leader, which is the follower that has
+   * written the most log entries. The result is empty unless a majority of the members has written
+   * more entries than this leader has synced to its own disk. This method relies on Ratis listing
+   * the followers and their match indexes in the same order.
    */
   @Override
   public Optional<String> successor(Written written) {

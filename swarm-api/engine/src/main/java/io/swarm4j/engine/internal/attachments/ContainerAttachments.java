@@ -146,8 +146,9 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Removes the DNS server that the node added from a container's inspect response or create
-   * request. Only the servers that the client configured remain.
+   * Removes the swarm's DNS server from a container's inspect response or create request. The node
+   * had added that server to {@code HostConfig.Dns}. Only the servers that the Docker client
+   * configured remain.
    */
   public static void dropNameServerOfNode(ObjectNode container, JsonNode labels) {
     if (container.at("/HostConfig/Dns") instanceof ArrayNode servers
@@ -182,9 +183,11 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Waits up to {@link #RELEASE} until a terminated placeholder task is deleted, which releases the
-   * addresses that it held for a standalone container. This method returns immediately on a manager
-   * without a leader.
+   * Waits up to {@link #RELEASE} until the network addresses of a standalone container have been
+   * released. This method returns immediately on a manager that has no leader.
+   *
+   * @param task the terminated placeholder task that holds the container's addresses until it is
+   *     deleted
    */
   void awaitRelease(TaskId task) {
     sweep.get();

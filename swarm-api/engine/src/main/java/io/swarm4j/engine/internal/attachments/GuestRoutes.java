@@ -125,9 +125,10 @@ public final class GuestRoutes {
   }
 
   /**
-   * Removes the container-wide MAC address from a create request if a network endpoint has the same
-   * address. An engine that supports per-network MAC addresses would warn about the container-wide
-   * field.
+   * Removes a duplicate MAC address from a request to create a container. The top-level {@code
+   * MacAddress} field is removed if the request also sets that address for one of the container's
+   * networks. A Docker Engine that supports per-network MAC addresses would warn about the
+   * top-level field.
    */
   private static byte[] withLinkAddressOnce(byte[] request) {
     ObjectNode body = Json.object(request);

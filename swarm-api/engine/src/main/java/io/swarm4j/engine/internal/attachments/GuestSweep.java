@@ -22,10 +22,11 @@ public final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
   private AutoCloseable watch = () -> {};
 
   /**
-   * Releases the attachments whose placeholder tasks have already terminated, and starts watching
-   * for more.
+   * Starts releasing the network addresses of standalone containers that no longer exist. A
+   * placeholder service with one task holds the addresses of each container. The service is removed
+   * as soon as its task has terminated, even if that happened before this call.
    *
-   * @param remover removes the placeholder service that held a container's addresses
+   * @param remover removes a placeholder service
    */
   public GuestSweep(Swarm swarm, Consumer<ServiceId> remover) {
     this.swarm = swarm;

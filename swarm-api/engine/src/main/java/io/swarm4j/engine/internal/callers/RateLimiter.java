@@ -15,7 +15,7 @@ final class RateLimiter {
   private static final Duration PER_PIECE = Duration.ofNanos(50_000);
 
   private static final long NANOS_PER_BYTE_RECEIVED = 250; // This allows 4 MB per second.
-  private static final long NANOS_PER_BYTE_SENT = 62; // This allows 16 MB per second.
+  private static final long NANOS_PER_BYTE_SENT = 62; // Allows sending 16 MB per second.
 
   /**
    * The multiplier that converts a request's processing time into its cost in the token bucket.

@@ -154,8 +154,9 @@ public final class EngineOutlet implements Outlet {
 
   private boolean isOurNetwork(Request request, String reference) {
     if (Set.of("create", "prune").contains(reference)) {
-      // Handles both requests here instead of proxying them. A network's driver decides whether the
-      // swarm or the container engine creates it, and prune applies to both.
+      // Handles network creation and pruning here instead of proxying them to the container engine.
+      // The requested driver decides whether the swarm or the engine creates a network. Pruning
+      // applies to the networks of both.
       return true;
     }
     if (access.seat().isLeaderless()) {

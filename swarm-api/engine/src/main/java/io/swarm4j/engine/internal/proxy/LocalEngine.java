@@ -44,18 +44,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client for the node's own container engine, which handles the Engine API requests that do not
- * concern the swarm.
+ * The client for the node's own container engine. The engine handles the Engine API requests that
+ * do not concern the swarm.
  *
  * <p>This class owns the HTTP client for the engine, and caches the range of API versions that the
  * engine supports. The range is queried again when {@link RestartWatch} reports that the engine may
  * have been replaced. Timers run on a dedicated loop, and responses complete on the HTTP client's
  * I/O thread. This class is thread-safe.
  *
- * <p>A request waits at most one second for the engine's version, and then continues with the last
- * known version. An unresponsive engine therefore cannot stall version negotiation, but a client
- * may negotiate a version that the engine does not support. {@link #target(String)} adjusts such
- * versions.
+ * <p>A request waits at most one second for the engine to report its API version, and then uses the
+ * last known version. An unresponsive engine therefore cannot stall a Docker client that is
+ * negotiating its API version. However, the client may then choose a version that the engine does
+ * not support. {@link #target(String)} replaces an unsupported version in the request path with a
+ * supported one.
  */
 public final class LocalEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEngine.class);

@@ -21,9 +21,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves the host names and traffic weights of each service's stable and canary releases, for
- * reverse proxies such as Traefik. A proxy that reuses connections must split the requests between
- * the releases itself.
+ * Serves the HTTP endpoints from which reverse proxies such as Traefik learn how to split requests
+ * between a service's stable tasks and its canary tasks. For each of the two groups, the response
+ * has a host name and a traffic weight. A proxy that reuses connections must do this split itself,
+ * because the swarm balances connections and not requests.
  */
 public final class ReleaseRoutes {
   private static final int WHOLE = 100;

@@ -93,8 +93,8 @@ public final class ManagerGroup {
   private volatile HostPort own;
 
   /**
-   * A Raft address that a manager has reported for itself, and that overrides the address in the
-   * state until the given time.
+   * A Raft address that a manager has reported for itself. Until the given time, connections use
+   * this address instead of the one that is stored for the manager in the swarm's state.
    */
   private record Suggestion(HostPort address, Instant until) {}
 
@@ -376,9 +376,9 @@ public final class ManagerGroup {
   }
 
   /**
-   * Records the Raft address of a manager, and returns whether the address has changed. An
-   * unexpired {@linkplain #suggest suggestion} of a different address still takes precedence for
-   * connections. This method does not block.
+   * Records the Raft address of a manager, and returns whether the address has changed. The manager
+   * may recently have reported a different address through {@link #suggest}. Connections keep using
+   * that reported address until it expires. This method does not block.
    */
   public synchronized boolean learn(NodeId manager, String address) {
     if (address.isEmpty()) {

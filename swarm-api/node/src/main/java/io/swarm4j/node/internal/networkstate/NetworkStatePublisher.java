@@ -26,17 +26,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each worker node {@linkplain NetworkInterest the part of the state that its data plane
- * needs}, and then the changes to that part.
+ * Sends each worker node the objects that it needs to route the traffic of its tasks, and then the
+ * changes to those objects. {@link NetworkInterest} selects the objects for a worker.
  *
  * <p>The publisher holds a {@link NetworkStateTable} with the last published state. It also holds
- * the subscriptions, indexed by topic, which is usually the id of a network that the worker uses. A
- * commit therefore causes work only for the workers that it affects. All methods must be called on
- * the manager's loop.
+ * the workers' subscriptions, indexed by topic. A topic is usually the id of a network that the
+ * worker uses. A commit therefore causes work only for the workers that it affects. All methods
+ * must be called on the manager's loop.
  *
- * <p>After sending an update to many workers, the publisher pauses, and combines the commits of the
- * pause into one update. This delays changes, but without it each of thousands of connecting nodes
- * would cause a message to all other nodes.
+ * <p>After sending an update to many workers, the publisher pauses. All commits during the pause
+ * are combined into one update. This delays changes. Without the pause, each of thousands of
+ * connecting nodes would cause a message to all other nodes.
  */
 public final class NetworkStatePublisher {
   /** The largest number of workers to which an update can be sent without a pause afterwards. */

@@ -53,11 +53,11 @@ public final class NetworkSubscription {
   }
 
   /**
-   * Changes the part of the network state that the worker node subscribes to, and sends the changes
-   * that bring the worker up to date with the new part.
+   * Changes which objects of the network state the worker node receives. Sends the worker the
+   * messages that take it from its old selection of objects to the selection {@code next}.
    *
-   * @param unsent the table's latest set of updates, which the worker has not been sent yet, or
-   *     null if the worker has been sent nothing so far
+   * @param unsent the latest updates of {@code table}, which have not been sent to the worker yet.
+   *     Null if nothing at all has been sent to the worker so far
    */
   void changeTo(NetworkInterest next, NetworkStateTable table, @Nullable Publication unsent) {
     NetworkMessages messages = new NetworkMessages(table, next, resumable);

@@ -98,8 +98,8 @@ public final class SavedNetworkState implements AutoCloseable {
    * Creates an instance that does nothing until {@link #start} is called.
    *
    * @param loop runs the file operations, and must allow blocking
-   * @param needed returns whether a restart could leave the node with running tasks but without the
-   *     network state
+   * @param needed returns whether the network state must be saved. This is the case if tasks could
+   *     keep running after a restart of the node while the node cannot obtain that state
    */
   public SavedNetworkState(
       Path file, NodeTls.Source own, FollowedState state, Loop loop, BooleanSupplier needed) {

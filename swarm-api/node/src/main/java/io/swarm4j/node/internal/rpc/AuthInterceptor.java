@@ -129,9 +129,10 @@ public final class AuthInterceptor implements ServerInterceptor {
     if (UNAUTHENTICATED.contains(method)) {
       return next.startCall(call, headers);
     }
-    // Redirect before verifying the certificate, which costs more than the handshake, because
-    // thousands of nodes call after an election. This reveals nothing new, since a join request
-    // also learns the leader's address without a certificate.
+    // Redirects a node that opens a session to the leader, without verifying the node's
+    // certificate. Verification costs more than the TLS handshake, and thousands of nodes call at
+    // once after an election. Revealing the leader's address is safe, because a join request also
+    // gets it without a certificate.
     Metadata redirect =
         method.equals(NodeProtocol.SESSION.getFullMethodName()) ? membership.redirect() : null;
     if (redirect != null) {

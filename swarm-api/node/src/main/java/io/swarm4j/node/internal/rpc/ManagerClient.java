@@ -127,7 +127,8 @@ public final class ManagerClient implements AutoCloseable {
         .eventLoopGroup(loops.group())
         .channelType(loops.connecting())
         .directExecutor()
-        .offloadExecutor(Runnable::run) // The address is already resolved, so nothing blocks.
+        // Runs name resolution inline. It cannot block, because the address is already resolved.
+        .offloadExecutor(Runnable::run)
         .maxInboundMessageSize(LARGEST_MESSAGE)
         // Keep-alive closes connections that a network partition has left half-open.
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

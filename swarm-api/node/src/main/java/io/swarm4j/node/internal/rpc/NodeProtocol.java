@@ -449,10 +449,10 @@ public final class NodeProtocol {
   public record Claim(String address, String hostname, Payload request) {}
 
   /**
-   * The called member's reply to a {@link Greeting}.
+   * A cluster member's reply to a {@link Greeting} from another member.
    *
-   * @param admission the caller's admission, or null unless the caller requested a manager position
-   *     and one was free
+   * @param admission the certificate and addresses with which the caller joins as a manager. Null
+   *     if the caller did not ask to join, or if the cluster has no room for another manager
    */
   public record Reply(Standing standing, @Nullable Admission admission) {}
 }
