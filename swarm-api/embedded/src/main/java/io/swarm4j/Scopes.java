@@ -51,8 +51,11 @@ public interface Scopes {
   /**
    * Returns the API of an existing scope.
    *
-   * @param name the name of the scope; an empty string returns the operator's API with a view and
-   *     watches that are limited to the default scope
+   * <p>An empty name selects the default scope, which holds the objects that belong to no tenant.
+   * The returned API then has the operator's rights, but its view and watches cover only the
+   * default scope.
+   *
+   * @param name the name of the scope, or an empty string for the default scope
    * @return the API that is confined to the scope
    * @throws io.swarm4j.model.NotFoundException if there is no such scope, or if it is being removed
    */

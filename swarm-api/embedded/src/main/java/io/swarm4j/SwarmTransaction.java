@@ -32,15 +32,15 @@ public interface SwarmTransaction {
    */
   interface Written {
     /**
-     * Makes a record the owner of the written object, so that removing the record also removes the
-     * object. An owned record, service or scope is removed immediately. An owned network, secret or
-     * config is removed when no service uses it any more.
+     * Makes a record the owner of the object that this transaction has written. Removing the owner
+     * later also removes the object. If the object is a record, service or scope, it is removed
+     * immediately. If it is a network, secret or config, it is removed once no service uses it.
      *
-     * <p>The commit fails if the owning record does not exist at this point of the transaction, or
-     * if another record already owns the object.
+     * <p>The commit fails if the owner does not exist at this point of the transaction, or if
+     * another record already owns the object.
      *
-     * @param records the records to which the owner belongs
-     * @param name the name of the owning record
+     * @param records the collection of records that contains the owner
+     * @param name the name of the owner
      */
     void ownedBy(Records<?> records, String name);
   }

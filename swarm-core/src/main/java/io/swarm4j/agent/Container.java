@@ -98,10 +98,12 @@ public interface Container {
   default void onAddress(Consumer<Ip> listener) {}
 
   /**
-   * Registers a listener for a program that a client can stop and restart while its task continues,
-   * such as a standalone container. The listener receives the exit code when the program has
-   * stopped, and null when it is running. It may be called on any thread. The default
-   * implementation ignores the listener.
+   * Registers a listener that is notified when the container's program stops or restarts without
+   * ending the task. This happens with a standalone container, which a client can stop and start
+   * again.
+   *
+   * <p>The listener receives the exit code when the program has stopped, and null when it is
+   * running. It may be called on any thread. The default implementation ignores the listener.
    */
   default void onStandstill(Consumer<@Nullable Integer> listener) {}
 

@@ -236,8 +236,9 @@ final class ManagerConnection {
   }
 
   /**
-   * Closes the connection and schedules a new one. The random delay that spreads out many
-   * reconnecting nodes is skipped, because only this node is affected.
+   * Closes the connection to the manager and schedules a new attempt. The attempt omits the random
+   * delay that normally keeps many nodes from reconnecting at once, because only this node is
+   * reconnecting.
    */
   void reconnect(String why) {
     backoff.skipSpread();
@@ -331,8 +332,8 @@ final class ManagerConnection {
   }
 
   /**
-   * Converts a monotonic time to the {@link Instant} that a heartbeat carries and the leader echoes
-   * in its answer.
+   * Converts a monotonic time to an {@link Instant}, so that a heartbeat can carry it as its send
+   * time. The leader echoes the value in its answer, and {@link #sentAt} converts it back.
    */
   private Instant stamp(MonotonicTime time) {
     return originStamp.plus(origin.until(time));

@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Decides when a started task counts as running and may receive traffic, and keeps the address and
  * ports in its status up to date.
  *
- * <p>This class owns the task's {@link HealthChecks} and {@link PortWatch}. Health checks keep the
- * task in {@code STARTING} until they pass. A closed port normally does not, and is only noted in
- * the status, so a task that never opens a declared port still reaches {@code RUNNING}. This class
- * is confined to the agent's loop.
+ * <p>A task stays in {@code STARTING} until its health checks pass. A declared port that is still
+ * closed normally does not delay the task, and is only noted in the status. A task that never opens
+ * such a port therefore still reaches {@code RUNNING}.
+ *
+ * <p>This class owns the task's {@link HealthChecks} and {@link PortWatch}, and is confined to the
+ * agent's loop.
  */
 final class Readiness implements HealthChecks.Listener {
   private final Loop loop;

@@ -20,8 +20,9 @@ record StopCause(
     Duration grace, TaskState state, String message, String err, Reason reason, boolean reported) {
 
   /**
-   * Returns the cause for a task that the leader has told to stop. The reason is taken from the
-   * leader's status of the task.
+   * Returns the stop cause for a task that the leader has ordered to stop.
+   *
+   * @param told the task's status as received from the leader, which supplies the reason
    */
   static StopCause desired(Duration grace, TaskStatus told) {
     Reason reason = Objects.requireNonNullElse(told.reason(), new Reason.Stopped("desired"));

@@ -40,8 +40,9 @@ final class TaskFiles {
   }
 
   /**
-   * Builds the runtime's context for a new task, and remembers the task's files and variables for
-   * later redaction.
+   * Builds the {@link TaskContext} with which the runtime creates the task. Also remembers the
+   * task's files and environment variables, so that their values can later be redacted from error
+   * messages.
    */
   TaskContext context(Assignment first) {
     given = first.files();
@@ -103,8 +104,8 @@ final class TaskFiles {
    */
   TaskStatus redacted(TaskStatus reported) {
     if (!run.isAssigned() || !Disclosure.hasRuntimeText(reported)) {
-      // Returns the status unchanged if it has no text from the runtime, or the task has no
-      // assignment. Without an assignment the sensitive values are unknown, so the status is
+      // Skips redaction if the status has no text from the runtime. Also skips it if the leader has
+      // not sent the task's assignment, which contains the values to hide. Such a status is
       // redacted later, when it is displayed.
       return reported;
     }

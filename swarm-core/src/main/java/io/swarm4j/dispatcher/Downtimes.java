@@ -23,8 +23,9 @@ final class Downtimes {
   /**
    * One period in which a node is down.
    *
-   * @param stamp the stored timestamp, which is used only to distinguish two outages of a node
-   * @param seen when this manager first saw the outage
+   * @param stamp the time at which the node went down according to its stored status. It is used
+   *     only to distinguish two outages of the same node
+   * @param seen the monotonic time at which this manager first saw that the node was down
    */
   private record Outage(Instant stamp, MonotonicTime seen) {}
 

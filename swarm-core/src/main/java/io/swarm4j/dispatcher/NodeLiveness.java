@@ -409,8 +409,8 @@ final class NodeLiveness {
   }
 
   /**
-   * Updates the set of nodes whose reconnection is awaited, after a node has changed or was
-   * deleted.
+   * Handles the change or deletion of a node. Adds the node to the nodes that the leader expects to
+   * reconnect, or removes it, according to its current state.
    */
   void nodeChanged(Transaction tx, NodeId node) {
     reconnectGrace.note(tx, node);

@@ -57,8 +57,9 @@ final class SilenceTimers {
     Runnable check =
         () -> {
           if (MonotonicTime.now(loop).isAfter(late)) {
-            // The timer fired late, so this manager was paused. Waits one more heartbeat period, so
-            // that queued heartbeats are processed first.
+            // The timer fired more than a heartbeat period late, which means that this manager's
+            // process was paused. Waits one more period before declaring the node silent, because
+            // its heartbeats may be queued and not processed yet.
             expireAfter(node, beat, beat);
           } else {
             timers.remove(node);

@@ -362,8 +362,8 @@ public record ContainerSpec(
   }
 
   /**
-   * {@return all extra entries for the task's hosts file} The addresses of each host name are
-   * adjacent, in the order in which they were given.
+   * {@return all extra entries for the task's hosts file} The list is grouped by host name. Several
+   * addresses of one name keep the order in which they were given.
    */
   public List<HostAddress> hostAddresses() {
     List<HostAddress> lines = new ArrayList<>();

@@ -84,11 +84,11 @@ public record Hold(
   }
 
   /**
-   * {@return a copy of this status with updated progress of the jobs that must complete before the
-   * update proceeds}
+   * {@return a copy of this status with new progress data for the jobs that the update waits for}
    *
-   * @param first the number of the first run that counts for this update, for each job by name
-   * @param completed the names of the jobs that have completed such a run
+   * @param first maps each job's name to the number of its first run that counts for this update.
+   *     Earlier runs are ignored
+   * @param completed the names of the jobs that have completed a run for this update
    */
   public Hold withJobs(Map<String, Integer> first, List<String> completed) {
     return new Hold(stage, since, stableVersion, version, first, completed, promoted);

@@ -37,7 +37,8 @@ public record JobRun(
     implements JobRunBuilder.With {
 
   /**
-   * Creates a job run that is still active, or that nodes which join later do not execute.
+   * Creates a job run with {@code reachesLaterNodes} set to false. Nodes that join after the run
+   * has finished do not execute it.
    *
    * @param iteration the number of the run, starting at 1
    * @param specVersion the version of the job's spec that the run uses

@@ -353,9 +353,9 @@ public record NodeDescription(
   }
 
   /**
-   * The images that a node can run. New tasks are placed on nodes that have registered their image.
-   * If none of the nodes that a service allows has registered the image, the tasks are placed on
-   * nodes that can pull it.
+   * The images that a node can run. The scheduler places a new task on a node that has registered
+   * the task's image. It falls back to nodes that can pull images only if no node that the
+   * service's placement allows has registered the image.
    *
    * @param registered the image names under which Java code or programs are registered on the node
    * @param pulls whether the node can pull other images, as a container engine can

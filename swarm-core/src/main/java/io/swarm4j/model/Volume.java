@@ -66,7 +66,7 @@ public record Volume(
   public record Claim(
       String service, SlotKey slot, String source, @Nullable TaskId movedBy, String formerHome) {
 
-    /** Returns the name of the claiming slot, such as {@code db.1}. */
+    /** Returns the name of the service slot that uses the volume, such as {@code db.1}. */
     @Override
     public String toString() {
       return service + "." + slot;

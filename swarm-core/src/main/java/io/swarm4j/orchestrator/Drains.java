@@ -47,8 +47,8 @@ final class Drains {
   }
 
   /**
-   * Updates the drain record of a node to match its availability, and schedules the drain's
-   * timeout.
+   * Updates the {@link Drain} that is stored on a node. It is set while the node's availability is
+   * {@code DRAIN}, and cleared otherwise. Also starts the timer for the drain's timeout.
    */
   void follow(Transaction tx, NodeId id) {
     Node node = tx.node(id);

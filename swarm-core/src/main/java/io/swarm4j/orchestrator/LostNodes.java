@@ -104,7 +104,8 @@ final class LostNodes {
   }
 
   /**
-   * Checks whether a task may have to leave its node, because the node is drained, down or removed.
+   * Checks whether a task is assigned to a node that is drained, down or removed. {@link #mustGo}
+   * decides whether such a task has to leave the node now.
    */
   static boolean holds(Transaction tx, Task task) {
     if (task.nodeId() == null) {
@@ -124,8 +125,9 @@ final class LostNodes {
   }
 
   /**
-   * Checks whether a task must leave its drained, down or removed node now. If not, records the
-   * reason in the task's status, and arranges another check if the task is to be replaced later.
+   * Checks whether a task must be replaced now, given that its node is drained, down or removed. If
+   * the task may stay, this method writes the reason to the task's status. If the replacement is
+   * only postponed, it also arranges a later check.
    */
   boolean mustGo(Transaction tx, Service service, Task task, NodeId id) {
     Node node = tx.node(id);

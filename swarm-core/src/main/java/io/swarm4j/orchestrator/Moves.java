@@ -121,8 +121,8 @@ final class Moves {
   }
 
   /**
-   * Schedules the timeout of a move. Moves for a drain are skipped, because the drain has its own
-   * timeout.
+   * Starts the timer that limits how long a task's move to another node may take. No timer is
+   * started if a node drain caused the move, because the drain has its own timeout.
    */
   private void limitStay(Task successor) {
     Takeover takeover = successor.takeover();
@@ -152,8 +152,9 @@ final class Moves {
   }
 
   /**
-   * Removes a successor that did not take over in time, and ends the whole rebalancing. Otherwise
-   * the service's other tasks would each run into the same timeout, one after another.
+   * Ends the whole rebalancing because one task could not be moved in time, and removes the task's
+   * intended replacement. If the rebalancing continued, the service's other tasks would run into
+   * the same timeout one after another.
    */
   private static void giveUpRebalancing(Transaction tx, Task successor) {
     String err = Disclosure.summary(successor.status()).err();

@@ -141,8 +141,9 @@ public final class OutdatedTasks {
   }
 
   /**
-   * Checks whether a task exceeds the limit of replicas per node. Tasks with the current spec, and
-   * tasks in lower slots, take precedence.
+   * Checks whether a task must give way because its node would otherwise exceed the service's limit
+   * of replicas per node. Two kinds of task count towards the limit ahead of this one: those with
+   * the current spec, and those in lower slots.
    */
   private static boolean isOneTooMany(State state, Service service, Task task, Node node) {
     int limit = service.spec().task().placement().maxReplicasPerNode();

@@ -368,7 +368,10 @@ final class PendingStarts {
     return reason != null && reason.isHold();
   }
 
-  /** Marks a predecessor as terminated, and starts the tasks that have nothing else to wait for. */
+  /**
+   * Records that the task {@code predecessor} has terminated. New tasks that were waiting for it
+   * are allowed to start, unless they are still waiting for something else.
+   */
   void ended(TaskId predecessor, Transaction tx) {
     living.remove(predecessor);
     for (Start start :
@@ -390,8 +393,9 @@ final class PendingStarts {
   }
 
   /**
-   * Tracks a task that the {@link FenceGate} has blocked because it must not overlap with the
-   * earlier tasks of its slot. The start is retried when those tasks have terminated.
+   * Makes a task wait for the earlier tasks of its slot, if {@link FenceGate} has refused to start
+   * it. The gate refuses because the tasks of a fenced slot must never run at the same time. The
+   * start is retried when the earlier tasks have terminated.
    */
   void awaitGate(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;

@@ -105,8 +105,8 @@ final class Releases {
       held.remove(id);
       store(tx, Canaries.resize(tx, service, 0));
     } else {
-      // Removes the unfinished replacements of an earlier roll-out. This is done in the jobs stage,
-      // because every waiting update starts there.
+      // Removes the replacement tasks that an earlier roll-out has left unfinished. Doing this only
+      // in the JOBS stage is enough, because every held update begins in that stage.
       if (service.hold().stage() == Stage.JOBS) {
         dropSuccessors(tx, service);
       }

@@ -178,8 +178,9 @@ final class ReplicatedServices {
   }
 
   /**
-   * Returns the task that keeps a slot in use, or null if the slot is empty. This is a task that
-   * should be running, or the slot's last task if the restart policy allows no replacement.
+   * Returns the task that occupies a slot, or null if the slot is empty. A task occupies its slot
+   * while it should be running. The slot's last task also keeps occupying the slot after it has
+   * ended, if the restart policy allows no replacement.
    */
   private @Nullable Task occupant(Transaction tx, Service service, List<Task> tasks) {
     Task alive = null;

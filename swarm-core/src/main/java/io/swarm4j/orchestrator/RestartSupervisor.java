@@ -367,8 +367,8 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Creates a task that takes over from the {@code earlier} tasks of its slot, which keep running
-   * for now.
+   * Creates a task that will replace the {@code earlier} tasks of its slot. This method does not
+   * stop the earlier tasks.
    *
    * @param node the node on which the new task must run, or null for any node
    */

@@ -282,7 +282,10 @@ final class Rollout {
     }
   }
 
-  /** Reports the slots whose new task cannot be scheduled, once no other slot is being replaced. */
+  /**
+   * Notifies {@code outcome} of the slots that block the roll-out because no node can take their
+   * new task. These slots are reported only when no other slot is being replaced.
+   */
   private void tellWhoWaits(Transaction tx) {
     Set<SlotKey> held = new TreeSet<>();
     if (busy == 0 && !mayStartAnother()) {
@@ -351,8 +354,9 @@ final class Rollout {
   }
 
   /**
-   * Returns how long a new task is monitored for failure. The period is extended beyond the update
-   * delay if necessary, because failures during the delay would otherwise be missed.
+   * Returns how long the roll-out watches a new task for failure. This is the policy's {@code
+   * monitor} period if that is longer than the {@code delay} between slots. Otherwise it is
+   * slightly longer than the delay, so that a failure during the delay is not missed.
    */
   private Duration monitor() {
     return policy.delay().compareTo(policy.monitor()) < 0

@@ -262,8 +262,9 @@ public final class ServiceWrites {
   }
 
   /**
-   * Checks whether a terminated task of the new spec must stay unreplaced because the roll-out is
-   * paused. The policy {@code WhilePaused.HOLD} requires this until the roll-out resumes.
+   * Checks whether a terminated task must not be replaced yet, because its service's roll-out is
+   * paused. Under the policy {@code WhilePaused.HOLD}, a task that ran the new spec is replaced
+   * only after the roll-out resumes.
    */
   static boolean holds(Transaction tx, Service service, Task task) {
     return service.hold() == null

@@ -62,8 +62,9 @@ final class StandIns {
   }
 
   /**
-   * Returns the active tasks of a slot that are not waiting to take over from another task. If any
-   * of them is up to date, only the up-to-date tasks are returned.
+   * Returns the tasks that compete for a slot. These are the tasks that should be running and have
+   * not terminated, except for those that are still waiting to replace another task. If any of them
+   * has the current spec, tasks with an outdated spec are left out.
    */
   private static List<Task> rivals(State state, Service service, List<Task> slot) {
     List<Task> living =

@@ -91,9 +91,9 @@ public final class Takeovers {
   }
 
   /**
-   * Returns the task that occupied a slot last. This is normally the newest task. If the newest
-   * task never took over, and an older task outlived it and then terminated on its own, the older
-   * task is returned.
+   * Returns the task that occupied a slot last, which is normally the newest task. The exception is
+   * a replacement that ended before it took over from an older task. If the older task kept running
+   * and later terminated on its own, the older task is returned.
    *
    * @param slot all tasks of the slot; must not be empty
    */

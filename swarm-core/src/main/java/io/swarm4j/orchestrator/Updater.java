@@ -122,8 +122,9 @@ public final class Updater implements Reconciler {
         room |= change.before() instanceof Service old && hasOtherRules(old, service);
         serviceChanged((Service) change.before(), service, change.after() == null);
       } else if (change.before() instanceof Volume) {
-        // Rechecks blocked roll-outs, because a slot may no longer be bound to the node of this
-        // volume.
+        // Rechecks the roll-outs that are waiting for a suitable node. A volume has changed or was
+        // deleted, so a slot that had to stay on the volume's node may now be free to run
+        // elsewhere.
         room = true;
       } else if (change.after() instanceof Node after) {
         room = true;

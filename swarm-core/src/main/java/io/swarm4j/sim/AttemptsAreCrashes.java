@@ -93,7 +93,9 @@ final class AttemptsAreCrashes implements Invariant {
     if (last == null
         || last.desiredState() == TaskState.REMOVE
         || last.specVersion() != service.specVersion()) {
-      return; // Skips the check, because the slot was scaled away or is about to get a new task.
+      // The slot needs no check. It was removed by scaling down, or will get a task with a newer
+      // spec.
+      return;
     }
     RestartPolicy policy = service.spec().task().effectiveRestart();
     boolean unwanted =

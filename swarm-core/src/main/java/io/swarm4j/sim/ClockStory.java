@@ -17,8 +17,8 @@ final class ClockStory extends Story {
   private static final Duration LENGTH = Duration.ofMinutes(4);
 
   /**
-   * The pause between two clock faults on managers. The swarm accepts a clock that was set back
-   * only after several heartbeats.
+   * The time between the end of one clock fault on a manager and the start of the next. After a
+   * manager's clock is set back, the swarm needs several heartbeats to accept the new time.
    */
   private static final Duration TO_AGREE = Duration.ofSeconds(40);
 

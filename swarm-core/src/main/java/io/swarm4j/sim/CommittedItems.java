@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommittedItems {
   /**
-   * The number of log items between two snapshots. A replica that needs items which were discarded
-   * receives the snapshot instead.
+   * The number of log positions between two snapshots. Taking a snapshot discards the older part of
+   * the log. A replica that still needs the discarded part receives a snapshot instead.
    */
   private static final int SNAPSHOT_INTERVAL = 1_024;
 

@@ -90,8 +90,9 @@ final class Settled {
   }
 
   /**
-   * Returns whether the rebalancing is waiting for a roll-out. That wait is not reported as a
-   * problem, because {@link SettledService} checks the roll-out itself.
+   * Returns whether the rebalancing of tasks is waiting for a service's roll-out to finish. Such a
+   * rebalancing is not reported as a problem, because {@link SettledService} already checks the
+   * roll-out.
    */
   private static boolean waitsForARollout(Rebalancing rebalancing) {
     return rebalancing.message().startsWith("waits for the roll-out");

@@ -178,9 +178,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
           report("has task " + task.id() + ", which is " + task.status());
         }
       } else if (isUpToDate(task)) {
-        // Checks the versions of the task's secrets and configs. While an update waits for jobs,
-        // canaries or approval, only canaries are checked, because the other tasks keep their old
-        // versions.
+        // Checks that the task has the right versions of its secrets and configs. While an update
+        // waits for jobs, canaries or approval, only its canary tasks get the new versions, so all
+        // other tasks are skipped.
         if (service.hold() == null || service.isCanary(task)) {
           checkPayloads(task);
         }
@@ -251,8 +251,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       }
     }
     if (hold != null && hold.stableVersion() == 0 && filled.isEmpty()) {
-      // Skips the check of the task count, because the service is new and its first tasks wait for
-      // a job.
+      // Skips the check of the task count. A new service has no tasks until the jobs that must run
+      // before its first deployment have completed.
       return;
     }
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {

@@ -422,9 +422,9 @@ final class SimulatedConsensus {
   }
 
   /**
-   * Returns how long ago a majority last confirmed the manager of the given log as the leader. If
-   * the swarm has a configured failover time (the time within which work moves off a lost node),
-   * half an election timeout is added, because a leader sends heartbeats only at that interval.
+   * Returns how long ago a majority last confirmed that the manager of the given log is the leader.
+   * If the swarm has a failover time configured, half an election timeout is added to the result.
+   * This models a real leader, which sends its heartbeats only at that interval.
    */
   Duration unconfirmedFor(SimulatedLog log) {
     if (log == leader && isHealthy()) {

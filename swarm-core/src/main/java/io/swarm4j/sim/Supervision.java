@@ -264,7 +264,8 @@ final class Supervision {
   }
 
   /**
-   * Creates a violation with the swarm's seed, the current virtual time and the end of the trace.
+   * Creates the exception for a violated invariant. It includes the simulation's seed, the elapsed
+   * virtual time and the most recent entries of the trace.
    */
   InvariantViolation violation(String invariant, String text) {
     return new InvariantViolation(

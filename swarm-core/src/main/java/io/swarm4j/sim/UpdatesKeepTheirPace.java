@@ -119,8 +119,9 @@ final class UpdatesKeepTheirPace implements Invariant {
   }
 
   /**
-   * Returns whether the slot of a new task has a running, outdated task to replace. Tasks on lost
-   * nodes are ignored, because a temporary replacement for such a task is not a step of the update.
+   * Returns whether the slot of the new task {@code fresh} still has a running task with an
+   * outdated spec. Outdated tasks on lost nodes do not count. A new task only stands in for such a
+   * task temporarily, which is not a step of the rolling update.
    */
   private static boolean hasOld(State state, Service service, Task fresh) {
     return state.tasksIn(service.id(), fresh.slot()).stream()

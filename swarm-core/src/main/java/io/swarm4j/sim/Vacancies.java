@@ -21,9 +21,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides, independently of the scheduler, whether some node certainly has room for a task of a
- * service. The check is conservative. It finds no node for a spec with requirements that it does
- * not model, such as platforms or topology limits.
+ * Checks whether some node certainly has room for a task of a service, without using the
+ * scheduler's code. The check does not model all placement requirements, for example platforms and
+ * topology limits. If a spec has such a requirement, the check conservatively reports that there is
+ * no room.
  */
 record Vacancies(State state, Service service) {
 

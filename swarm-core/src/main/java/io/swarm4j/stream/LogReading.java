@@ -406,9 +406,9 @@ final class LogReading implements LogSubscription, HeapUse {
   }
 
   /**
-   * Schedules a delivery pass for the time at which the merge can release its next line. An
-   * existing timer that fires earlier is kept, because an early pass is harmless and cheaper than
-   * rescheduling.
+   * Sets a timer that resumes delivery when the next buffered log line is due. Lines are held back
+   * so that several logs can be merged in timestamp order. If an earlier timer is already set, it
+   * is kept, because firing early is harmless and cheaper than rescheduling.
    */
   private void wakeUpInTime(Instant now) {
     Instant at = demand > 0 ? merge.wakeAt() : null;

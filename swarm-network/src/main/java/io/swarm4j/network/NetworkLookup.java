@@ -123,8 +123,9 @@ public final class NetworkLookup {
   public static @Nullable Network ofNode(Task task, ServiceSpec spec) {
     long given = task.attachments().stream().map(Attachment::network).distinct().count();
     if (given > (publishesIngress(spec) ? 1 : 0)) {
-      // The task has addresses on swarm networks. Its spec therefore refers to those networks, even
-      // if one has the name of a built-in network.
+      // Returns null because the task has addresses on swarm networks. This shows that the names in
+      // its spec refer to swarm networks, even if one of them is also the name of a built-in
+      // network.
       return null;
     }
     return spec.task().networks().stream()

@@ -146,8 +146,8 @@ final class DiskState {
     if (entry.getIndex() == 0) {
       firstTerm = entry.getTerm();
     }
-    // Skips entries that the snapshot has superseded. Entries of an earlier term can remain in the
-    // log after a later leader has sent a snapshot.
+    // Skips entries that the snapshot supersedes. This includes entries with a higher index but an
+    // older term, which can remain in the log after a newer leader has sent its snapshot.
     if (entry.getIndex() <= last.getIndex() || entry.getTerm() < last.getTerm()) {
       return;
     }

@@ -117,9 +117,10 @@ final class RaftSnapshots implements AutoCloseable {
   private boolean closed;
 
   /**
-   * The time after which the next applied entry triggers another attempt to compact the log, or
-   * null if no attempt is pending. The retry is needed because Ratis deletes no entries while a
-   * snapshot covers the whole log.
+   * The earliest time for the next attempt to compact the Raft log, or null if no attempt is
+   * pending. The first entry that is applied after this time triggers the attempt. The attempt
+   * directly after a snapshot may have had no effect, because Ratis deletes nothing until the log
+   * has an entry beyond the snapshot.
    */
   private @Nullable Instant compactFrom;
 

@@ -319,8 +319,8 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /**
-   * Moves the task group that is being placed to the end of its queue. This is used when the
-   * transaction became full before all of the group's tasks were placed.
+   * Moves the task group that is being placed to the back of its queue. Called when the transaction
+   * reaches its size limit before all tasks of the group have been placed.
    */
   void postpone() {
     firstQueue().add(firstQueue().remove());

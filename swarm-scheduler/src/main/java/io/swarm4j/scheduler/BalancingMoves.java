@@ -199,9 +199,11 @@ public final class BalancingMoves {
   }
 
   /**
-   * Returns the number of the service's tasks in the same branch of the spread preferences as
-   * {@code node}, such as the same rack of the same zone. A node is in that branch if it has the
-   * same value in {@code values} and in each array of {@code outer}.
+   * Counts the service's tasks that are in the same place as {@code node} according to the spread
+   * preferences, for example in the same rack of the same zone.
+   *
+   * @param outer each node's values for the enclosing preferences, such as its zone
+   * @param values each node's value for the innermost preference to compare, such as its rack
    */
   private static int inBranch(TaskGroup group, List<int[]> outer, int[] values, int node) {
     IntCounts counts = group.service.counts;

@@ -67,8 +67,8 @@ final class ClusterModel {
     default void waits(TaskGroup group, TaskId task) {}
 
     /**
-     * Called when a task of the group no longer waits for a node although this model has not placed
-     * it, for example because the task was deleted.
+     * Called when a task of the group stops waiting for a node for a reason other than being placed
+     * by this model. For example, the task may have been deleted.
      */
     default void left(TaskGroup group) {}
 

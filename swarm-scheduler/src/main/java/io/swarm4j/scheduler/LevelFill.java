@@ -1,12 +1,13 @@
 package io.swarm4j.scheduler;
 
 /**
- * Selects nodes for the spread strategy by visiting them in ascending order of their task count.
- * {@link Levels} already keeps the nodes in that order, so most nodes never have to be examined.
+ * Selects nodes for the spread strategy, beginning with the nodes that have the fewest tasks.
+ * {@link Levels} already keeps the nodes sorted by task count, so most nodes never have to be
+ * examined.
  *
- * <p>Nodes without a task of the service come first. They are taken from {@link Levels}, or from a
- * heap if few of them are eligible. Nodes that already have tasks of the service follow, from a
- * heap.
+ * <p>The selector first offers the nodes that run no task of the service. It reads them from {@link
+ * Levels}, or sorts them in a heap if only a few of them are eligible. It then offers the nodes
+ * that already run tasks of the service, which it also sorts in a heap.
  */
 final class LevelFill implements NodeSelector {
   /**

@@ -70,8 +70,9 @@ final class NodeOrder {
   }
 
   /**
-   * Compares two ranked nodes that belong to different cells, which are the groups of equivalent
-   * nodes that {@link RuledFill} forms. The result is negative if the first node is better.
+   * Compares two candidate nodes for a task, and returns a negative value if the first node is
+   * better. {@link RuledFill} groups equivalent nodes into cells, and this overload is for nodes of
+   * different cells.
    *
    * @param wish the total weight of the soft rules that the first node's cell satisfies
    * @param otherWish the total weight of the soft rules that the second node's cell satisfies

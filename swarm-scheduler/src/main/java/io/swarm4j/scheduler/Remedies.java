@@ -65,7 +65,10 @@ final class Remedies {
     }
   }
 
-  /** Returns up to three remedies, cheapest first. */
+  /**
+   * Returns up to three suggested changes that would each let a node accept the task, with the
+   * smallest change first.
+   */
   List<Remedy> smallest() {
     return best.values().stream()
         .sorted()

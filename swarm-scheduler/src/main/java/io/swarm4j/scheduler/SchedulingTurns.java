@@ -62,8 +62,9 @@ final class SchedulingTurns {
   }
 
   /**
-   * Confirms preassigned nodes, places waiting tasks, and updates the status of unschedulable tasks
-   * until the transaction is full. Requests another transaction if work remains.
+   * Does as much scheduling work as fits into one transaction, and requests another transaction if
+   * work remains. It first checks the tasks that were created for a specific node. It then chooses
+   * nodes for the waiting tasks, and finally updates the status of the tasks that no node accepts.
    */
   void work(Transaction tx) {
 

@@ -31,8 +31,8 @@ final class Site {
   private final Map<String, Page> pages = new TreeMap<>();
 
   /**
-   * Has one party for each open connection and one for the server itself, so that a shutdown can
-   * wait for the connections.
+   * Lets a shutdown wait until all connections have closed. Each open connection is registered as a
+   * party of the phaser, and the initial party is the server itself.
    */
   private final Phaser clients = new Phaser(1);
 

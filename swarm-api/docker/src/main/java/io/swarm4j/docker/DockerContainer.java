@@ -257,8 +257,9 @@ final class DockerContainer extends SteppedContainer {
   }
 
   /**
-   * Prepares the task again after its container or network has been removed. A {@code docker system
-   * prune} removes a container that has not started yet, together with its networks and its image.
+   * Prepares the task again because its container or network was removed before the container
+   * started. This happens with {@code docker system prune}, which removes unstarted containers
+   * together with their networks and images.
    */
   private void recreate(RuntimeException refusal) throws InterruptedException {
     LOG.info(

@@ -59,7 +59,10 @@ final class PodmanLines {
     }
   }
 
-  /** Filters the buffered bytes and passes them on, even if their line is incomplete. */
+  /**
+   * Passes the buffered bytes on without waiting for the end of their line. The timestamps that
+   * Podman has inserted into the line are removed first.
+   */
   void flush() {
     StringBuilder text = new StringBuilder(unfinished.length());
     Matcher time = TIME.matcher(unfinished);

@@ -27,7 +27,11 @@ final class StartingContainer {
   private final String id;
   private final Map<String, Integer> looksLeft = new HashMap<>();
 
-  /** Creates a search for the container with the given full id. */
+  /**
+   * Creates an object that finds the processes of one container.
+   *
+   * @param id the container's full id
+   */
   StartingContainer(String id) {
     this.id = id;
   }

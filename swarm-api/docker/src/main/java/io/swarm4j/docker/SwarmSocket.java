@@ -87,8 +87,8 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   /**
-   * Signals that the node is listening on the socket, so that tasks that mount it can start. The
-   * socket gets the same group and permissions as the engine's socket.
+   * Signals that the node is now listening on this socket, so that the tasks that mount it can
+   * start. Also copies the group and permissions of the container engine's socket to this socket.
    */
   public void served() {
     try {

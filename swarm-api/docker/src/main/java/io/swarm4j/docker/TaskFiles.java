@@ -59,8 +59,9 @@ final class TaskFiles {
   }
 
   /**
-   * Records the directory of an adopted container's files, if its mounts show that they are outside
-   * this node's current directory.
+   * Remembers where the secret and config files of a container are stored, if they are outside the
+   * directory that this node uses now. Called when the node adopts an existing container. The
+   * location is taken from the source paths of the container's mounts.
    */
   void found(TaskId task, List<String> mountSources) {
     Pattern own =

@@ -117,8 +117,9 @@ final class EnvironmentReader {
   }
 
   /**
-   * Adds one entry of {@code environment}. An entry without a value takes its value from the
-   * interpolation variables. If it is not set there either, the variable is hidden from the tasks.
+   * Adds one entry of a service's {@code environment} section. If the entry has only a name, its
+   * value comes from the variables that are used to interpolate the compose file. If those
+   * variables have no value for the name either, the tasks do not get the variable.
    */
   private static void put(Variables variables, Value.Pair pair) {
     if (pair.name().isEmpty()) {

@@ -261,9 +261,10 @@ final class ProjectTranslation {
   }
 
   /**
-   * Sets the defaults for {@code start_period} and {@code start_interval} of a health check. A
-   * Docker Engine waits a full interval before the first check. Here the first interval becomes a
-   * start period with frequent checks, so that a task is found healthy sooner.
+   * Adds defaults for {@code start_period} and {@code start_interval} to a service's health check,
+   * so that a task is found healthy sooner. A Docker Engine would wait a full {@code interval}
+   * before the first check. With these defaults, that first interval is a start period in which
+   * checks run frequently.
    */
   private Yaml health(Yaml service) {
     Yaml check = Tree.get(service, "healthcheck");

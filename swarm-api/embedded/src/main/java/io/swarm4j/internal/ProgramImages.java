@@ -135,9 +135,12 @@ public final class ProgramImages {
   }
 
   /**
-   * Returns the local program that substitutes for a container image, from the first {@link
-   * StandIn} that knows the image. If none knows it, the lookup is repeated without the host and
-   * folders of a registry mirror in the image's name. The name must be normalized.
+   * Returns the locally installed program that replaces a container image. The first {@link
+   * StandIn} that knows the image supplies the program. If none knows it, the image may come from a
+   * registry mirror. The mirror's host and path prefix are then removed from the name, and the
+   * lookup is repeated.
+   *
+   * @param image the normalized name of the image
    */
   public static Optional<ProgramSpec> standIn(String image) {
     String repository = ImageNames.repository(image);

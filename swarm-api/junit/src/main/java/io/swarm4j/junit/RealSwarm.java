@@ -52,8 +52,9 @@ final class RealSwarm implements AutoCloseable {
   }
 
   /**
-   * Returns the swarm's fault injector, or null if fault injection is disabled. The swarm itself is
-   * asked, because a {@link SwarmSetup} may have enabled fault injection.
+   * Returns the swarm's fault injector, or null if fault injection is disabled. This method asks
+   * the swarm instead of examining the test's declaration, because a {@link SwarmSetup} can also
+   * enable fault injection.
    */
   private static @Nullable Faults faultsOf(Swarm swarm) {
     try {
@@ -99,8 +100,9 @@ final class RealSwarm implements AutoCloseable {
     }
     try {
       if (onLocalhost) {
-        // Registers the ports of a shared swarm under the root context. Such a swarm keeps its
-        // ports until the test run ends, so no other test may wait for them.
+        // Locks the stack's published ports. A test normally waits for ports that are locked,
+        // unless an enclosing context holds them. A swarm that tests share keeps its ports until
+        // the whole test run ends, so the root context holds them and no test waits in vain.
         ExtensionContext holder = test.shared() ? context.getRoot() : context;
         started.ports.acquire(stack.orElseThrow(), holder.getUniqueId());
       }

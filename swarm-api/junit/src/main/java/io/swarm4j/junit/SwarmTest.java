@@ -278,8 +278,9 @@ public @interface SwarmTest {
     String[] command() default {};
 
     /**
-     * The name of another image whose locally installed substitute ({@link io.swarm4j.StandIn})
-     * also runs in place of this image. For example, use {@code postgres:16} for {@code
+     * The name of another image whose stand-in each task of this image runs. A {@link
+     * io.swarm4j.StandIn} is a locally installed program that replaces a container image. For
+     * example, specify {@code postgres:16} to run the local PostgreSQL in place of the image {@code
      * pgvector/pgvector}.
      *
      * @return the image that has a stand-in

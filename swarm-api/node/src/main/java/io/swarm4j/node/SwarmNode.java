@@ -884,7 +884,7 @@ public final class SwarmNode implements AutoCloseable {
   public String address() {
     ManagerPart part = require().manager();
     if (part == null) {
-      host(); // This throws the exception that says that this node is a worker.
+      host(); // Called only for its exception, which says that this node is a worker.
     }
     return Objects.requireNonNull(part).address().toString();
   }

@@ -110,8 +110,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates the folder for secrets and configs. The folder is in {@code /dev/shm} if that is
-   * writable and no other user owns the name, and in the data folder otherwise.
+   * Creates the folder for secrets and configs, preferably in {@code /dev/shm}. Falls back to the
+   * data folder if {@code /dev/shm} is not writable, or if another user already owns a file of the
+   * same name there.
    */
   private static Path memory(Path root, String identity) throws IOException {
     Path candidate = MEMORY.resolve("swarm4j-" + identity);

@@ -139,14 +139,17 @@ final class KnownPorts {
   }
 
   /**
-   * Returns the text with each {@code host:port} replaced by the address at which this machine
-   * reaches it. In a Compose project, host names without a port are replaced too. In an additional
-   * command of such a task, {@code localhost} is replaced by the task's address.
+   * Rewrites the addresses in an argument or variable of a task, so that they are reachable on this
+   * machine. Each {@code host:port} is replaced by its actual address.
    *
-   * @param origin the description of the text in error messages
+   * <p>In a Compose project, host names without a port are replaced too. If the text belongs to an
+   * additional command in such a project, {@code localhost} is also replaced by the task's address.
+   *
+   * @param origin describes in error messages where the text comes from
    * @param before the name of the variable that holds the text, or the argument that precedes the
    *     text
-   * @param beside whether the text belongs to an additional command, such as a health check
+   * @param beside whether the text belongs to an additional command, such as a health check,
+   *     instead of the task's main command
    */
   String translate(String origin, String before, String text, boolean beside) {
     noteLiterals(origin, text);

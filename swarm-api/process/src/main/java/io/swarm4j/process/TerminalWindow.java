@@ -30,7 +30,10 @@ final class TerminalWindow {
     this.work = work;
   }
 
-  /** Records that the command has started, and applies any size that was requested before. */
+  /**
+   * Records the process that now runs in the terminal. If a terminal size was requested before the
+   * process started, that size is applied now.
+   */
   void shows(Process started) {
     process = started;
     if (wanted != null) {

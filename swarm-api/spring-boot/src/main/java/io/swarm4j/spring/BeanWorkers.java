@@ -152,8 +152,10 @@ final class BeanWorkers
   public void start() {
     running = true;
     if (!hasStarted() && beans instanceof DefaultSingletonBeanRegistry singletons) {
-      // If the start fails after this point, Spring publishes no close event and destroys the beans
-      // in reverse order. Registering this callback last therefore stops the workers first.
+      // Registers a callback that stops the workers if the application's start fails after this
+      // point. In that case Spring publishes no close event, and only destroys the beans in reverse
+      // order of registration. This callback is registered last, so it runs before any bean is
+      // destroyed.
       singletons.registerDisposableBean(getClass().getName() + ".workers", this::endWorkers);
     }
     started.countDown();

@@ -106,8 +106,8 @@ final class PropertyCheck {
     }
     Optional<String> meant = Nearest.setting(key, KNOWN);
     if (meant.isEmpty() && key.contains(".")) {
-      // Tries again without the first segment, because the property may be nested one level too
-      // deep.
+      // Searches for a similar known property again, without the first segment of the key. The user
+      // may have nested the property one level too deep.
       meant = Nearest.setting(key.substring(key.indexOf('.') + 1), KNOWN);
     }
     return meant.isPresent() || !fromSystem

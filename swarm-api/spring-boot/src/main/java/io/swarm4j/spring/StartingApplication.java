@@ -12,9 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * A placeholder runtime that has no images and reports an outage until the application's beans are
- * ready. The outage keeps the scheduler from assigning work to this member, where the work would
- * stall for the rest of the start. The member still votes in elections during that time.
+ * A runtime without images whose purpose is to keep tasks off this member while the Spring
+ * application is starting. It reports an outage until the application's beans are ready, so the
+ * scheduler assigns no tasks here. Such tasks would stall until the start has finished. The member
+ * still votes in elections during that time.
  */
 record StartingApplication(BooleanSupplier hasStarted) implements Runtime {
 

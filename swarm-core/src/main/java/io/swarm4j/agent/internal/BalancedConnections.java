@@ -12,7 +12,8 @@ public interface BalancedConnections {
   BalancedConnections NONE = all -> List.of();
 
   /**
-   * Returns the connection counts by task. Each connection is reported as new by only one call.
+   * Returns the load balancer's connection counts for each task. The count of new connections
+   * includes only connections that no earlier call has reported.
    *
    * @param all true to include all tasks, or false to include only the tasks to which the balancer
    *     no longer routes

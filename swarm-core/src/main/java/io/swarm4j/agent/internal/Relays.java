@@ -65,8 +65,9 @@ public interface Relays {
       throws IOException;
 
   /**
-   * Returns a relay for any number of TCP connections to the destination, or null if no fault can
-   * apply. The relay stays valid while the task runs.
+   * Returns the address of a fault injection relay through which the task can open any number of
+   * TCP connections to the destination. Returns null if no injected fault can affect these
+   * connections. The address stays valid while the task runs.
    */
   @Nullable InetSocketAddress streams(TaskId task, InetSocketAddress destination)
       throws IOException;

@@ -86,7 +86,10 @@ final class TaskThreads {
     return group.parentOf(current.getThreadGroup()) && !ThreadOwnership.servesTheJvm(current);
   }
 
-  /** Classifies the live threads of the group by whether they work for the task. */
+  /**
+   * Takes a snapshot of the live threads in the task's thread group. The snapshot separates the
+   * threads that keep the task from ending from those that are idle.
+   */
   Census census() {
     List<Thread> working;
     List<Thread> others;
@@ -129,8 +132,9 @@ final class TaskThreads {
   }
 
   /**
-   * Marks the thread group as abandoned, so that {@link #predecessorOf} can find its threads later.
-   * Called when the runtime is closed while threads of the task are still running.
+   * Records the task on its thread group, so that {@link #predecessorOf} can later detect that the
+   * task is still running in this JVM. Called when the runtime is closed before all threads of the
+   * task have ended.
    */
   void leaveBehind(Task task) {
     group.remnant = new Remnant(task, this);

@@ -126,7 +126,10 @@ public sealed interface ToNode {
       this(session, next, assignments, failover, unconfirmed, sent, spread, clock, List.of());
     }
 
-    /** Creates an acknowledgement without the swarm's time or volume deletion orders. */
+    /**
+     * Creates a heartbeat acknowledgement that does not carry the swarm's current time, and does
+     * not ask the node to delete any volumes.
+     */
     public HeartbeatHeard(
         long session,
         Duration next,

@@ -123,11 +123,11 @@ final class ConflictTracker {
   }
 
   /**
-   * Checks that no object related to {@code made} has had a tracked change since the revision on
-   * which the request ran.
+   * Checks that no object related to {@code made} has changed since the follower ran the request.
+   * Only the changes that match this tracker's predicate count.
    *
-   * <p>Related objects are those that one request may write together. They are the other objects of
-   * the same stack, or the services that a new version of a secret or config updates.
+   * <p>Two objects are related if one request may write both. The objects of one stack are related.
+   * A new version of a secret or config is related to the services that it updates.
    */
   boolean noneInGroupSince(StoreObject made, Write request, Transaction tx) {
     List<String> read = new ArrayList<>(stack(made));

@@ -223,8 +223,8 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Checks that no scope that a request writes to has been removed or recreated since the request
-   * ran.
+   * Checks that every scope to which a request writes still exists. Also returns false if such a
+   * scope was removed and created again after the follower ran the request.
    */
   private static boolean scopesAreOpen(Transaction tx, Write request) {
     for (StoreObject put : request.changes().puts()) {

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies an object or list that an application's transaction has read, together with the
- * version that it saw. The transaction can be committed only while all its premises are unchanged.
+ * One read that an application's transaction has made, with the version that it saw. The read is of
+ * a single object or of a list of records. The transaction can be committed only if all its reads
+ * would still see the same versions.
  *
  * @param version the version of the object that was read, or 0 if the object did not exist; for a
  *     list of records, a hash of their ids and versions

@@ -53,7 +53,10 @@ final class ReplicaFreshness {
     return currentAt != null && MonotonicTime.now(loop).isBefore(currentAt.plus(MAX_AGE));
   }
 
-  /** Notes that the replica has every change that was confirmed before {@code time}. */
+  /**
+   * Records that this follower's copy of the state contains every change that was confirmed before
+   * {@code time}.
+   */
   void wasCurrentAt(MonotonicTime time) {
     currentAt = currentAt == null || time.isAfter(currentAt) ? time : currentAt;
   }

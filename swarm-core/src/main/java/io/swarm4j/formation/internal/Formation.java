@@ -18,22 +18,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the cluster formation protocol on one member. The member polls the configured addresses for
- * their {@link Standing}, and then founds a swarm, joins one or waits. The protocol prefers waiting
- * to the risk of a second swarm, and follows these rules:
+ * their {@link Standing}, and then founds a swarm, joins one or waits. When in doubt, the member
+ * waits rather than risk creating a second swarm. The protocol has four rules.
  *
- * <ol>
- *   <li>A swarm is founded only when all members have reported empty disks, and only by the member
- *       with the lowest address.
- *   <li>The application can use a swarm only after all members have become voters in it. Until then
- *       the swarm holds no valuable data, and is discarded if a lost disk costs it its quorum. Two
- *       swarms in use would therefore need twice as many disks as there are members.
- *   <li>A member with an empty disk always joins under a new identity (see {@link
- *       MemberReplacement}), so no identity ever forgets a vote or an entry that it has
- *       acknowledged.
- *   <li>A member that is configured with a swarm id never founds a swarm, and joins no other swarm.
- *       The first three rules cover only the members behind the configured addresses. Without the
- *       id, pointing the DNS name at empty members creates a second swarm.
- * </ol>
+ * <p>First, a swarm is founded only when all members have reported empty disks, and only by the
+ * member with the lowest address.
+ *
+ * <p>Second, the application can use a swarm only after all members have become voters in it. Until
+ * then the swarm holds no valuable data, so it is discarded if it loses its quorum through the loss
+ * of a disk. Each swarm in use has thus been stored on a disk of every member, and two such swarms
+ * would need two disks per member.
+ *
+ * <p>Third, a member with an empty disk always joins under a new identity (see {@link
+ * MemberReplacement}). Raft therefore never sees a member that has forgotten a vote or an
+ * acknowledged entry.
+ *
+ * <p>Fourth, a member that is configured with a swarm id never founds a swarm, and joins no other
+ * swarm. This rule is needed because the other rules consider only the members that are currently
+ * behind the configured addresses. If the members are configured as a DNS name and no id is set,
+ * pointing that name at empty members creates a second swarm.
  *
  * <p>Once its swarm has a leader, a member polls only after another member has started. If the
  * members are configured as a DNS name, it also polls periodically to detect a second swarm.

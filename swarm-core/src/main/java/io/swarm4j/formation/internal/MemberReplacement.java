@@ -109,12 +109,14 @@ public final class MemberReplacement {
   }
 
   /**
-   * Checks whether a new member may become one manager more than configured, as a rolling
-   * deployment of the application requires.
+   * Checks whether a new member may join as an extra manager, beyond the configured number. A
+   * rolling deployment of the application needs this, because it starts a new member before it
+   * stops an old one.
    *
-   * <p>A cluster of one member has no such spare position, because the survivor of two members
-   * would lack a majority. A new member with the host name of an existing member must wait for that
-   * member's position, so that it inherits the labels.
+   * <p>A cluster of one member allows no extra manager, because one of two managers is not a
+   * majority after the other has stopped. A new member with the host name of an existing member is
+   * not allowed either. It must wait until it can replace that member, so that it inherits the
+   * member's labels.
    */
   private static boolean hasSpare(List<Node> managers, MemberList members, String hostname) {
     return members.dns()

@@ -1,14 +1,15 @@
 package io.swarm4j.formation.internal;
 
 /**
- * The status that a member reports to the other members during cluster formation.
+ * The status with which a member answers when another member polls it during cluster formation.
  *
- * @param instance identifies the member's process, so that a member can recognize its own address
- * @param members the list of members that this member is configured with
- * @param swarm the id of the swarm whose state the member has, or an empty string if it has no
- *     state
- * @param hasReplacedAsker whether the responding member leads the requester's swarm, and has
- *     confirmed with a quorum that the requester no longer belongs to that swarm
+ * @param instance identifies the answering process, so that a member notices when it has polled its
+ *     own address
+ * @param members the list of members that the answering member is configured with
+ * @param swarm the id of the swarm whose state the answering member has, or an empty string if it
+ *     has no state
+ * @param hasReplacedAsker whether the polling member no longer belongs to its swarm. This is true
+ *     only if the answering member leads that swarm and has confirmed the fact with a quorum
  */
 public record Standing(
     long instance,

@@ -57,8 +57,8 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
   }
 
   /**
-   * Returns 30 seconds, regardless of the heartbeat period. This is longer than the time for which
-   * an agent backs off from a busy leader.
+   * Returns 30 seconds, regardless of the heartbeat period. An agent that a busy leader has turned
+   * away retries sooner than that, so its node is not marked as down in the meantime.
    */
   @Override
   public Duration minReconnectGrace() {

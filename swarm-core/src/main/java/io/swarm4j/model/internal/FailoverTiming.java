@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record FailoverTiming(Duration failover) implements NodeTiming {
   /**
-   * The shortest supported failover time, which is the time within which work moves off a lost
-   * node. With a shorter time, an ordinary JVM pause would make a task's lease expire.
+   * The shortest supported failover time. The failover time limits how long it takes to restart the
+   * tasks of a lost node elsewhere. With a shorter time, an ordinary JVM pause would make a task's
+   * lease expire.
    */
   private static final Duration MIN_DURATION = Duration.ofSeconds(2);
 

@@ -134,7 +134,8 @@ public final class Redactor {
     try {
       hide(name, new String(Base64.getDecoder().decode(text), UTF_8));
     } catch (IllegalArgumentException notEncoded) {
-      // Ignores a login that is not Base64, because the caller has already hidden its raw form.
+      // A login that is not Base64 has no decoded form to hide. The caller has already hidden the
+      // login as it was given.
     }
   }
 
@@ -162,12 +163,12 @@ public final class Redactor {
   }
 
   /**
-   * Adds the parts of an image's command line that may be secrets. Other arguments stay visible,
-   * because they are mostly the image's own ordinary words.
+   * Hides those parts of an image's command line that may be secrets. Other arguments stay visible,
+   * because most of them are ordinary words.
    *
-   * <p>An argument with several lines is treated as a script. Only its random-looking credentials
-   * are hidden, because the variable names and messages of a script mention passwords without being
-   * passwords.
+   * <p>An argument with several lines is treated as a script. A script often mentions passwords in
+   * variable names and messages, so a suspected credential in a script is hidden only if it looks
+   * random.
    */
   public Redactor hideArguments(String name, List<String> words) {
     for (String word : words) {

@@ -13,8 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between service labels and the settings of an update policy that hold back a release,
- * which are jobs, canaries and approval. The docker CLI has no other way to express these settings.
+ * Converts between service labels and the update policy's settings for jobs, canaries and approval.
+ * These settings make an update wait before it replaces tasks. The docker CLI has no options for
+ * them, so its users set them as labels.
  *
  * <p>The labels are converted to policy fields when a request arrives, and are not stored as
  * labels.

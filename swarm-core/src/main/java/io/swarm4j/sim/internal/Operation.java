@@ -28,7 +28,7 @@ public record Operation(Kind kind, String name, Type type, int value, Result see
    */
   public enum Kind {
     RECORD(Type.PUT, Type.PUT, Type.COMPARE_AND_SET, Type.REMOVE),
-    /** The register under test consists of two records that a transaction writes together. */
+    /** The value under test is stored in two records, which one transaction writes together. */
     TRANSACTION(Type.PUT, Type.INCREMENT, Type.SET, Type.REMOVE),
     SERVICE(Type.PUT, Type.CREATE, Type.SET, Type.INCREMENT, Type.COMPARE_AND_SET, Type.REMOVE),
     /**

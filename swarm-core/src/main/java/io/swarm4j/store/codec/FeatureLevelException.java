@@ -15,7 +15,10 @@ public final class FeatureLevelException extends ConflictException {
     this.needed = needed;
   }
 
-  /** Returns the lowest feature level that supports the rejected part of the value. */
+  /**
+   * Returns the feature level that the swarm would need in order to support the data that caused
+   * this exception.
+   */
   public int needed() {
     return needed;
   }

@@ -31,10 +31,10 @@ record Newer(int level, String instead) {
     final int level;
 
     /**
-     * Creates a failure for the element that needs a higher feature level.
+     * Creates a failure for a part of a value that needs a higher feature level. The error message
+     * names that part by its path within the value.
      *
-     * @param what text that follows the component path in the error message, or an empty string if
-     *     the path is enough
+     * @param what text to append to the path, or an empty string if the path is enough
      */
     Failure(String what, Newer newer) {
       super(what);

@@ -74,9 +74,9 @@ public enum StoredKind {
   USAGE(UsageAccountId.class, UsageAccount.class, Conflict.NONE);
 
   /**
-   * Defines which concurrent changes of a kind of object conflict with a write that a follower has
-   * forwarded to the leader. Such a change makes the write stale, even if the write does not touch
-   * the changed object.
+   * Specifies which changes to objects of one kind invalidate a write that a follower has forwarded
+   * to the leader. If such a change is committed after the follower computed the write, the write
+   * is stale. This applies even if the write does not touch the changed object.
    */
   public enum Conflict {
     NONE,

@@ -96,7 +96,8 @@ public final class KeyVault {
       return false;
     }
     byte[] file = read(directory.resolve(KEYS));
-    // A damaged file counts as unlocked, so that opening it reports the damage.
+    // Reports a damaged file as not locked. The caller then opens the vault, which reports the
+    // damage.
     return isWhole(file) && file[Long.BYTES] == 1;
   }
 

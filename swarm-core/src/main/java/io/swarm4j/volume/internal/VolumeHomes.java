@@ -89,9 +89,10 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns the node that has the data of a slot, or null if there is none. If the volumes are on
-   * several nodes, the slot's own volumes take precedence over shared ones, and earlier mounts over
-   * later ones.
+   * Returns the node that stores the volume data of a slot, or null if there is none. The slot's
+   * volumes may be on several nodes. In that case, a volume that the slot itself has used takes
+   * precedence over a volume that it shares with another service. Among volumes of the same kind,
+   * the first mount in the spec decides.
    */
   private static @Nullable NodeId home(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot, boolean required) {

@@ -63,8 +63,8 @@ final class NodeBook {
       }
     }
     attachments.removeIf(held -> tx.network(held.network()) == null);
-    // Skips the networks to which the node is already attached, because it has one address of each
-    // family there.
+    // Allocates nothing for networks to which the node is already attached. The node already has
+    // one address of each IP family on them.
     attachments.forEach(held -> needed.remove(held.network()));
     for (NetworkId network : needed) {
       List<Ip> given = allocate(tx, network, id);

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OverlayKeys implements Reconciler {
   /**
-   * The interval between key rotations. A key is the newest for one interval, and is used for
-   * encryption during the next.
+   * The interval at which a new encryption key is created. Nodes encrypt with the second newest
+   * key, so a key comes into use one interval after its creation and is used for one interval.
    *
    * <p>IPsec numbers the packets from one node to another with a 32-bit counter per key, and stops
    * sending when the counter overflows. An overflow within one interval would take 4.7 million

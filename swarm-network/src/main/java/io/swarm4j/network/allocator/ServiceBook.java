@@ -106,8 +106,10 @@ final class ServiceBook {
   }
 
   /**
-   * Allocates the ports and addresses that a service's spec requires. Returns null on success.
-   * Otherwise allocates nothing, and returns a description of the resource that is missing.
+   * Allocates the ports and addresses that a service's spec requires, either all of them or none.
+   *
+   * @param spoken the ports that services request by number, which must not be assigned dynamically
+   * @return null on success, or otherwise a description of the resource that is not available
    */
   @Nullable Shortage allocate(Transaction tx, ServiceId id, Set<PortKey> spoken) {
     Service service = tx.service(id);

@@ -44,9 +44,10 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /**
-   * Returns whether the service belongs to a tenant (named scope) and needs ingress addresses so
-   * that routers, such as reverse proxies, can reach it. This is the case if its tasks have a
-   * non-internal network, or will join the scope's default network.
+   * Returns whether the service needs addresses on the ingress network so that routers, such as
+   * reverse proxies, can reach it. This applies only to the services of tenants. Such a service
+   * needs the addresses if its tasks are on a non-internal network, or will join the default
+   * network of their scope.
    */
   static boolean isRouted(State scope, ServiceSpec spec) {
     return !scope.confinedTo().isEmpty() && (lacksWayOut(scope, spec) || hasWayOut(scope, spec));

@@ -140,8 +140,9 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Returns the port mappings if the whole swarm shares one address, or null if nodes, services and
-   * tasks have their own addresses.
+   * Returns the map that translates the ports of tasks and services to ports on 127.0.0.1. The map
+   * exists only if the whole swarm shares that one address. Returns null if nodes, services and
+   * tasks listen on their own addresses.
    */
   public @Nullable PortMap ports() {
     return ports;

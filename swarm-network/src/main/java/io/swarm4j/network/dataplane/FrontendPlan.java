@@ -184,8 +184,9 @@ public final class FrontendPlan {
   private boolean isCarried(ServiceFrontend place) {
     return switch (place.kind()) {
       case ADDRESS -> false;
-      // UDP is not served if virtual addresses are mapped to ports of the machine, because a UDP
-      // client cannot find out which port replaces the one that it knows.
+      // Serves UDP on a virtual address only if the address really exists on this machine.
+      // Otherwise each of its ports is mapped to a different port of the machine, which a UDP
+      // client has no way to discover.
       case VIRTUAL ->
           place.protocol() == PortSpec.Protocol.TCP
               || (ports == null && place.protocol() == PortSpec.Protocol.UDP);

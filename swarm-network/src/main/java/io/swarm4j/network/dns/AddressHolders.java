@@ -45,7 +45,7 @@ public class AddressHolders {
     state.tasks().forEach(this::add);
   }
 
-  /** Updates the entries for changes of the state. */
+  /** Updates the owner of each IP address according to the changes of one commit. */
   public void apply(List<Change> changes) {
     // Remove all released addresses first, because an address may pass to a new owner in the same
     // commit.

@@ -316,8 +316,9 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets the source of information about clients. By default every client is answered
-     * immediately, and is assumed to have no other DNS servers.
+     * Sets the object that the server consults about each client. It decides whether an answer must
+     * be delayed, and whether the client has other DNS servers to fall back on. By default, every
+     * client is answered immediately and is assumed to have no other DNS servers.
      */
     public Builder askers(Askers askers) {
       this.askers = askers;

@@ -42,8 +42,9 @@ public enum MemberNames {
   }
 
   /**
-   * Returns when the service's tasks become resolvable in DNS, as configured by the service's
-   * labels. Returns {@link #READY} if the label is absent or invalid.
+   * Reads the service label that determines from which point a task can be resolved in DNS. Unlike
+   * {@link #of}, this method returns {@link #READY} for an invalid label as well as for an absent
+   * one.
    */
   static MemberNames orReady(Map<String, String> labels) {
     return "started".equals(labels.get(LABEL)) ? STARTED : READY;

@@ -73,11 +73,12 @@ final class UdpSocket extends LoopSocket {
   }
 
   /**
-   * Reads and answers the queued queries.
+   * Reads and answers the queries that are waiting in the socket.
    *
-   * <p>Under load, this method polls briefly when the socket is empty, because waking the loop
-   * again would cost the sender more than the polling does. It first yields the processor, so that
-   * the sender can queue several queries at once.
+   * <p>Under load, this method keeps polling briefly after the socket has become empty. If the
+   * event loop went to sleep instead, the client's next send would have to wake it, which costs
+   * more than the polling. Before polling, the thread yields once, so that a client on the same
+   * core can send several queries in a row.
    */
   @Override
   @SuppressWarnings("ThreadPriorityCheck") // Lets a client on the same core send.

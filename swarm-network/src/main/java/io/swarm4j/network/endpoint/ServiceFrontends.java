@@ -228,9 +228,10 @@ final class ServiceFrontends {
   }
 
   /**
-   * Returns the address at which a balancer reaches a task for one of its attachments. In the
-   * user-space data plane all of a task's addresses are equivalent, so the first is used, because a
-   * task's own server listens on that address.
+   * Returns the address to which a load balancer connects in order to reach a task on the network
+   * of {@code attachment}. With the user-space data plane, the task's first address is used for
+   * every network. All addresses of a task are equivalent there, and the task's own server listens
+   * on the first one.
    */
   private static Ip reached(Task task, Attachment attachment) {
     Attachment first = task.attachments().get(0);

@@ -243,8 +243,9 @@ public final class Balancer implements AutoCloseable {
 
   private void awaitEnd() {
     try {
-      // Wait for the loops before joining the threads. A loop may be about to start its thread at
-      // the request of another loop, and that thread cannot be joined yet.
+      // Waits for all event loops to terminate before joining their threads. An event loop starts
+      // its thread lazily, possibly at the request of another loop, so joining first could miss a
+      // thread that has not started yet.
       for (ProxyLoop loop : loops) {
         loop.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }

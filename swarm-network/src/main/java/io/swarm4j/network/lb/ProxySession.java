@@ -425,8 +425,9 @@ final class ProxySession {
    * @return whether any bytes were read
    */
   private boolean relay(ProxySocket from, ProxySocket to) throws IOException {
-    // Ignores a stale read event. The selector may still report an event for an interest that was
-    // removed earlier in this iteration.
+    // Ignores the read event if the input has ended or the destination still has unsent data. The
+    // session has already stopped watching for reads in these cases, but the selector may still
+    // deliver an event that it collected earlier in this iteration.
     if (from.inputEnded() || to.hasUnsent()) {
       from.ignore(Watch.READ);
       return false;

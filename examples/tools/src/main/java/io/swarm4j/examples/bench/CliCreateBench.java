@@ -13,8 +13,8 @@ import java.util.List;
  */
 final class CliCreateBench {
   /**
-   * An image name whose registry refuses connections immediately. Docker contacts the registry
-   * before it starts each task.
+   * The image of the benchmark's services. Docker contacts an image's registry before it starts
+   * each task, so the name points to a closed local port, where that request fails immediately.
    */
   private static final String IMAGE = "127.0.0.1:1/customer";
 

@@ -147,8 +147,9 @@ final class DockerSide implements AutoCloseable {
   }
 
   /**
-   * Returns a poll interval that is short compared with the time waited so far. The interval grows
-   * because each poll uses CPU time and so prolongs the wait.
+   * Returns the pause before the next poll, which is a twentieth of the time waited so far, within
+   * fixed limits. The pause grows because frequent polls would take CPU time from the operation
+   * that is being awaited.
    */
   private static Duration pauseAfter(Duration waited) {
     Duration part = waited.dividedBy(20);

@@ -264,8 +264,9 @@ final class LbBench {
   }
 
   /**
-   * Measures a proxy's memory per idle connection. The process must be newly started, because one
-   * that has already handled traffic would reuse memory that it allocated earlier.
+   * Measures a proxy's memory per idle connection. The proxy's process must be newly started. A
+   * process that has already handled traffic would reuse its earlier allocations, and the result
+   * would be too low.
    */
   private Measurement idleMemory(Contender contender) {
     long before = contender.peer.residentKib();

@@ -34,8 +34,8 @@ final class MetricsBench {
   private static final double MAX_SLOWDOWN = 1.03;
 
   /**
-   * The number of alternations per sample. Many short ones make it likely that a slow phase of the
-   * machine affects both variants.
+   * The number of times that one sample runs the work both with and without metrics. With many
+   * short runs, a temporary slowdown of the machine is likely to affect both variants alike.
    */
   private static final int TURNS = 41;
 

@@ -91,8 +91,8 @@ final class NodeBench {
   }
 
   /**
-   * Measures the restart of a manager whose log and history contain many created and removed
-   * services.
+   * Measures how long a manager takes to restart after many writes. The writes repeatedly create
+   * and remove a service, which fills the manager's log and history.
    */
   private void used(Extent extent) throws IOException {
     try (InstalledNode node = start("used", PROCESSES, listen(1), INIT)) {

@@ -28,7 +28,8 @@ final class UsageBench {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   /**
-   * The query interval for which the CPU usage is reported. The autoscaler uses the same interval.
+   * The assumed interval between two usage queries. The benchmark reports the CPU time of one query
+   * as a percentage of this interval. The autoscaler queries at the same interval.
    */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 

@@ -48,9 +48,10 @@ final class Comparison {
   private record States(Snapshot dockers, Snapshot own) {}
 
   /**
-   * Runs a sequence on two emptied swarms and returns the differences. It stops early once the
-   * states or exit codes differ, or a roll-out is stalled. The effect of further commands on a
-   * stalled roll-out is a documented difference.
+   * Empties the Docker swarm and the Swarm4J swarm, runs the steps on both, and returns the
+   * differences. The run stops early once the states or exit codes differ. It also stops when a
+   * roll-out has stalled, because the two systems are documented to react differently to further
+   * commands.
    */
   List<Finding> run(List<Step> steps) throws IOException, InterruptedException {
     List<Finding> findings = new ArrayList<>();

@@ -40,8 +40,8 @@ final class FaultRun implements AutoCloseable {
   private static final int MAX_PAUSE_MILLIS = 400;
 
   /**
-   * How long writes are suspended before the leader is isolated. This is long enough for every
-   * manager to answer a read after the last write.
+   * How long the test suspends all writes before it isolates the leader. This gives every manager
+   * time to answer a read after the last write.
    */
   private static final long IDLE_MILLIS = 700;
 

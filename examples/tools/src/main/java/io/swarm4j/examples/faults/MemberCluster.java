@@ -312,9 +312,10 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until the singleton and all shards run on other members than the lost one. Returns the
-   * time from the loss until the last of them was taken over.
+   * Waits until other members have taken over the singleton and all shards from a lost member.
+   * Returns the time from the loss to the last takeover.
    *
+   * @param number the number of the lost member
    * @param held the singleton and the shards that the lost member ran
    * @param lost when the member was lost
    */

@@ -95,8 +95,9 @@ public final class AdmissionChain implements AutoCloseable {
   private final Map<Long, CompletableFuture<Outcome>> answers = new ConcurrentHashMap<>();
 
   /**
-   * The admission hooks' decisions on writes that followers have forwarded. If a write becomes
-   * stale during its review and the follower retries it, the decision is reused.
+   * Caches the admission hooks' decisions on writes that followers have forwarded to the leader.
+   * The state can change while the hooks review a write, which forces the follower to retry it. The
+   * retry reuses the cached decision.
    */
   private final Map<Proposal, Verdict> ofFollowers = new ConcurrentHashMap<>();
 
@@ -299,8 +300,8 @@ public final class AdmissionChain implements AutoCloseable {
     }
 
     /**
-     * Runs a dry run of the request. A dry run commits nothing, so it does not check that the state
-     * which the admission hooks read is still current.
+     * Runs the request as a dry run. A normal run checks before its commit that the data which the
+     * admission hooks have read is unchanged. A dry run commits nothing, so it skips this check.
      */
     CompletionStage<R> plan() {
       validates = false;

@@ -127,8 +127,8 @@ public final class AdmissionRun {
     Proposal verdict = review.verdicts.apply(asked);
     if (verdict == null) {
       review.open.add(asked);
-      // The result is irrelevant, because this execution of the request is discarded and repeated
-      // after the admission hooks have reviewed the spec.
+      // The admission hooks have not reviewed this spec yet, so the return value does not matter.
+      // This execution of the request is discarded, and the request runs again after the review.
       return true;
     }
     return stored.equals(verdict);

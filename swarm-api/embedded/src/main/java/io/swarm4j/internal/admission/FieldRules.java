@@ -80,8 +80,9 @@ final class FieldRules<C> {
   }
 
   /**
-   * Allows the values that match a predicate, like {@link #when}, but also passes the context to
-   * the predicate and to the function that describes the accepted values.
+   * Adds a rule like {@link #when}, but one that depends on the context of the check. {@code
+   * allows} receives the context and a value, and decides whether the value is allowed. {@code
+   * accepted} receives the context, and returns a description of the allowed values.
    */
   <V> FieldRules<C> given(
       Class<?> type,

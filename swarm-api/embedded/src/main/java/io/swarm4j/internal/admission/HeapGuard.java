@@ -37,8 +37,9 @@ final class HeapGuard {
   private static final double MAX_DRIFT = 0.05;
 
   /**
-   * The number of bytes by which the state may still grow while the heap is full. The embedding
-   * application may have filled the heap with its own data.
+   * The number of bytes by which the swarm's state may still grow while the heap is full. This
+   * keeps small requests working if the embedding application, and not the swarm, has filled the
+   * heap.
    */
   private static final long ALLOWANCE = Runtime.getRuntime().maxMemory() / 200;
 

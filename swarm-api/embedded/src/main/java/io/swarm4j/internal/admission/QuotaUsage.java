@@ -47,8 +47,8 @@ final class QuotaUsage {
   private final Set<String> volumeNames = new HashSet<>();
 
   /**
-   * Maps a service name to the number of volumes that the service needs for mounts whose source
-   * contains a template placeholder.
+   * The number of volumes that each service needs for its templated mounts, by service name. A
+   * mount whose source contains a template placeholder counts as one volume for each slot.
    */
   private final Map<String, Long> slotVolumes = new HashMap<>();
 
@@ -135,8 +135,9 @@ final class QuotaUsage {
               .limit(tasks)
               .reduce(0L, QuotaAmounts::sum);
       long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
-      // Also counts the usage of the spec from before the pending update. All tasks except the
-      // canaries run that spec, and an abort returns to it.
+      // While an update waits for jobs, canaries or approval, the quota must also cover the
+      // previous spec. All tasks except the canaries still run that spec, and aborting the update
+      // returns to it.
       if (stable != null) {
         long slots = Math.max(slots(state, spec), slots(state, stable));
         long canaries = product(Math.max(0, canaries(state, service) - 1), ofTask(spec, resource));

@@ -29,7 +29,8 @@ final class SpecLimits {
   private SpecLimits() {}
 
   /**
-   * Rejects a spec with a list that exceeds the limit and is longer than in the current spec.
+   * Rejects a service spec in which a list has more than {@link #MAX_ENTRIES} entries. An existing
+   * service may keep a list that is already too long, provided that the list does not grow.
    *
    * @param present the service's current spec, or null for a new service
    */

@@ -55,8 +55,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class CallQueue implements Reconciler {
   /**
-   * The maximum number of calls in one job's stored queue. Further callers wait in their own
-   * process until the queue has room.
+   * The maximum number of requests to run one job that may be queued in the swarm's state. Further
+   * callers wait in their own process until the queue has room.
    */
   static final int MAX_WAITING = 1_000;
 

@@ -123,8 +123,9 @@ record PublishedPorts(View view, Service service, Set<String> running) {
   }
 
   /**
-   * Returns the node's address, or the port's first bind address if the port is bound only to other
-   * specific addresses.
+   * Returns the address at which clients reach a published port on a node. This is normally the
+   * node's address. If the port is bound only to specific IP addresses and the node's address is
+   * not among them, the first of them is returned.
    */
   private static String host(Node node, PortSpec port) {
     String own = node.status().address();

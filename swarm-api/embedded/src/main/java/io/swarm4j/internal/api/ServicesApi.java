@@ -56,12 +56,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each write method first resolves image tags, outside the control loop, and then submits a
  * request that validates and stores the spec. The request may run more than once, for example after
- * an admission review. Read methods work on an immutable view of the state on the caller's thread.
- * The record has no mutable state and is thread-safe.
+ * admission hooks have reviewed the spec. Read methods work on an immutable view of the state on
+ * the caller's thread. This class has no mutable state and is thread-safe.
  *
- * @param verbatim whether updates are stored as Docker stores them, so that a tag replaces a pinned
- *     digest and an unchanged spec still gives the service a new version; see {@link
- *     Service#repeated}
+ * @param verbatim whether updates behave as in Docker. If true, an update that names an image tag
+ *     replaces a previously pinned digest. An update with an unchanged spec also gives the service
+ *     a new version; see {@link Service#repeated}
  */
 public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) implements Services {
   private static final Comparator<Task> BY_SLOT_NEWEST_FIRST =

@@ -105,8 +105,8 @@ public final class StackOwnership {
 
   /**
    * Returns the stack that owns the secret or config with the given name, or null if there is none.
-   * Releases before 0.3.0 allowed versions of one name to have different owners, so the oldest
-   * version that has an owner decides.
+   * Before Swarm4J 0.3.0, the versions of one secret or config could belong to different stacks.
+   * This method therefore uses the oldest version that belongs to a stack.
    */
   private static <T extends StoreObject & VersionedPayload> @Nullable String ofName(
       List<T> all, String name) {

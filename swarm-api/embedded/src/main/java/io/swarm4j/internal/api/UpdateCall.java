@@ -69,8 +69,9 @@ public final class UpdateCall {
   }
 
   /**
-   * Sends a request immediately or, if called from a user's update function, after the update has
-   * been stored.
+   * Sends a request to the swarm. If the caller is running inside a user's update function, the
+   * request is deferred until the function's result has been stored. If that result is not stored,
+   * the request is never sent and the stage fails.
    */
   public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
     ControllerCall.refuseWrite();

@@ -172,11 +172,12 @@ public final class Watches {
   }
 
   /**
-   * Starts a read barrier for a new watch, and waits for the barrier briefly if a leader is known.
+   * Makes this manager catch up with the leader before a new watch starts. If a leader is known,
+   * this method blocks briefly until the manager has caught up. A watch that starts after that
+   * point reports each of the caller's later writes as a separate change.
    *
-   * <p>If the caller waits for the barrier, the watch reports each of the caller's later writes
-   * separately. This method never fails and never waits long, because applications also start
-   * watches before their cluster has a quorum.
+   * <p>This method never fails and never blocks for long, because applications also start watches
+   * before their cluster has a quorum.
    *
    * @return a future that completes once this manager has every change that was confirmed before
    *     the call

@@ -31,8 +31,8 @@ final class Blockers {
   private Blockers() {}
 
   /**
-   * Returns an explanation if the service's tasks wait for a dependency that has failed
-   * permanently, or an empty string otherwise.
+   * Explains why a service's tasks cannot start if one of its dependencies has failed permanently.
+   * Returns an empty string if the tasks wait for no such dependency.
    */
   static String failedDependency(View view, Service service) {
     return blockedDependency(view, service, Blockers::failure, new HashSet<>());

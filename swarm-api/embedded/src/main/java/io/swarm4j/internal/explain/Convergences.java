@@ -317,8 +317,9 @@ public record Convergences(
   }
 
   /**
-   * Returns the outcome for a wait that timed out while the swarm had no leader, so that the task
-   * statuses could not be trusted.
+   * Returns the result of a wait for a service that timed out while the swarm had no leader. The
+   * result names the missing leader as the problem and ignores the task statuses, which may be
+   * outdated.
    */
   public Convergence leaderless(ServiceId id, Duration waited) {
     Service service = view.service(id);

@@ -26,8 +26,8 @@ final class Direction {
   private static final int OVERHEAD = 64;
 
   /**
-   * Under a bandwidth limit, a stream sends at most this fraction of one second's budget at a time,
-   * so that streams share the bandwidth.
+   * The number of slices into which one second's worth of a bandwidth limit is divided. A stream
+   * sends at most one slice at a time, so that several streams share the bandwidth.
    */
   private static final int SLICES_PER_SECOND = 20;
 

@@ -59,8 +59,8 @@ final class ObservedRuntime implements Runtime {
     Callbacks.whenComplete(
         container.exit(),
         (exit, failure) -> {
-          // While there is no agent, keep the container, so that the next agent can report
-          // its exit.
+          // Forgets the exited container, unless the node's agent has been halted. In that case the
+          // container is kept, so that the next agent can recover it and report its exit.
           if (!orphaned) {
             containers.remove(container.task(), container);
           }

@@ -33,10 +33,10 @@ record Route(
      */
     PUBLISHED,
     /**
-     * The route leads to the virtual IP address of a service, and passes through one relay before
-     * the load balancer and one behind it. The first relay identifies the caller and keeps the load
-     * balancer's connection resets from crossing a partition. The second applies latency and
-     * bandwidth limits.
+     * The route leads to the virtual IP address of a service. It passes through two fault injection
+     * relays, one before and one behind the load balancer. The first relay identifies the caller.
+     * It also keeps connection resets from the load balancer from reaching a caller that a
+     * partition has cut off. The second relay applies latency and bandwidth limits.
      */
     VIRTUAL
   }

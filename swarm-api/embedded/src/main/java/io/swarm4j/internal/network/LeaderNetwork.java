@@ -135,8 +135,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Leases a block of loopback addresses for a new swarm. The data plane keeps this lease when it
-   * starts.
+   * Reserves a block of loopback addresses for a new swarm, and returns the plan for using them.
+   * The data plane uses the same block when it starts later.
    */
   @Override
   public AddressPlan plan() {

@@ -14,9 +14,10 @@ import java.time.Duration;
  */
 final class ControllerFeedback {
   /**
-   * A feedback loop is a series of controller calls that are triggered by the controller's own
-   * writes. The loop counts as over if no such call occurs for this long after the controller's
-   * last pause.
+   * The quiet time after which a feedback loop counts as over. In a feedback loop, a controller's
+   * own writes keep triggering further calls of that controller, and the swarm slows it down with
+   * pauses. The quiet time is measured from the end of the last pause, and each further call in the
+   * loop restarts it.
    */
   static final Duration CALM = Duration.ofMinutes(1);
 

@@ -158,8 +158,8 @@ final class Draft {
     targets.add(target);
     writesIn(target.scope());
     steps.add(step);
-    // Records the current actor as the author of the writes, because the user's function may act on
-    // behalf of another caller.
+    // Attributes the transaction's writes to the user on whose behalf this thread is acting now.
+    // The transaction function may have switched to another user since the transaction began.
     String named = Actor.current();
     context = named.isEmpty() ? context : context.as(named);
   }

@@ -82,10 +82,11 @@ public final class TransactCall {
   }
 
   /**
-   * Creates a call with a request id that the user supplied.
+   * Creates a transaction call with a request id that the user supplied. If the id was used before,
+   * the call compares the content of the two requests to tell a retry from a different request.
    *
-   * @param content a text that identifies the request's content, or null to derive the identity
-   *     from the operations that the function performs
+   * @param content a text that represents the request's content in this comparison, or null to
+   *     compare the operations that {@code work} performs
    */
   public static TransactCall of(
       Host user, String requestId, @Nullable String content, Consumer<SwarmTransaction> work) {
@@ -239,8 +240,9 @@ public final class TransactCall {
     } catch (UnavailableException noLeader) {
       if (Thread.currentThread().isInterrupted()) {
         throw noLeader;
-        // Continues without a leader. The commit then waits for one, and recognizes a request that
-        // was already committed by its stored receipt.
+        // Continues although no leader is available. The commit will wait for a leader. If this
+        // request is a retry and was committed before, the commit detects that from the stored
+        // record of the earlier commit.
       }
     }
   }

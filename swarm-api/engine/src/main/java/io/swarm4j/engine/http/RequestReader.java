@@ -118,8 +118,8 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
     if (answering != null) {
-      // A request arrived during the previous response. It is dropped, so the connection is closed
-      // after that response.
+      // Drops a request that arrives while the previous request is still being answered. The flag
+      // makes the connection close after the current response.
       outOfTurn = true;
       return;
     }
@@ -207,8 +207,8 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /**
-   * Grows this connection's reservation in the shared memory budget to the given body size. Returns
-   * false if the budget is exhausted.
+   * Reserves memory for a request body of {@code size} bytes in total, from the budget that all
+   * connections share. Returns false if the budget has too little left.
    */
   private boolean hold(long size) {
     if (share != null && !ofOperator) {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A version of the Docker Engine API, such as 1.41.
  *
- * @param implied whether the request's path had no version. Such a request gets the features of all
- *     versions, and also keeps the fields that versions after {@link #BEFORE_REMOVALS} have
- *     removed, so that existing clients keep working.
+ * @param implied whether the request's path contained no version. Such a request gets the features
+ *     of all versions. Its responses also keep the fields that were removed from the API after
+ *     {@link #BEFORE_REMOVALS}, so that existing clients keep working.
  */
 public record ApiVersion(int major, int minor, boolean implied) implements Comparable<ApiVersion> {
   public static final ApiVersion OLDEST = new ApiVersion(1, 24);

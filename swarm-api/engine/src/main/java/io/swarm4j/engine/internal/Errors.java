@@ -60,7 +60,7 @@ public final class Errors {
       case OUT_OF_SEQUENCE -> rpc(500, "Unknown", "update out of sequence");
       case IN_USE ->
           text.startsWith("volume ")
-              ? of(409, text) // Docker reports a volume in use without the RPC prefix.
+              ? of(409, text) // Omits the RPC prefix, as Docker does for a volume in use.
               : rpc(
                   400,
                   text.startsWith("network ") ? "FailedPrecondition" : "InvalidArgument",

@@ -37,7 +37,7 @@ public final class ServiceCounts {
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       desired = replicated.replicas();
     } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
-      // The desired count stays at this value even after the job has completed.
+      // Reports the job's concurrency limit as the desired count, even after the job has completed.
       desired = job.maxConcurrent();
     }
     return Json.object()

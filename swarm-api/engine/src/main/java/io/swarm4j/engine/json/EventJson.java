@@ -50,7 +50,8 @@ public record EventJson(
 
   /**
    * Converts a swarm event to an Engine API event, or returns null if there is no equivalent. This
-   * overload ignores all task events, including moves.
+   * overload returns null for all task events. Use {@link #of(SwarmEvent, View)} to also report
+   * tasks that have moved to another node.
    */
   public static @Nullable EventJson of(SwarmEvent event) {
     if (event instanceof SwarmEvent.ServiceCreated created) {

@@ -408,12 +408,12 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Starts the agent once the cluster has formed from its configured member list. The agent must
-   * not start earlier, because the application's singletons and jobs would then run in a swarm that
-   * may still be abandoned.
+   * Notifies this node that cluster formation has finished, and starts the node's agent. The agent
+   * must not start earlier, because it would run the application's singletons and jobs in a swarm
+   * that may still be discarded.
    *
-   * @param listener receives the {@link Host} behind the {@code Swarm} API, now and after each role
-   *     change; it receives null while the node is a worker
+   * @param listener receives the {@link Host} that implements the {@code Swarm} API, or null while
+   *     the node is a worker. It is called immediately and after each change of the node's role
    */
   public synchronized void formed(Consumer<@Nullable Host> listener) {
     hostListener = listener;

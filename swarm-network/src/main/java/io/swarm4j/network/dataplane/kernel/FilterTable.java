@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A snapshot of the iptables filter table, which computes the changes that put the node's rules in
- * the right positions. All changes are lines for {@code iptables-restore --noflush}.
+ * A snapshot of the iptables filter table. Its methods compute the changes that put this node's
+ * rules in the right positions. All changes are lines for {@code iptables-restore --noflush}.
  *
- * <p>The node accepts packets only in its own chains. The jumps to these chains come after the
- * operator's rules, but before a catch-all rule that acts as the default policy. Docker's rules
- * also come before such a rule.
+ * <p>This node keeps its {@code ACCEPT} rules in chains of its own, and adds jumps to these chains.
+ * The jumps come after the operator's rules. If the operator uses a catch-all rule as the default
+ * policy, the jumps come before that rule, as Docker's rules do.
  *
  * @param chains the rules of each chain, without the leading {@code -A CHAIN}
  * @param strict the built-in chains whose policy is not {@code ACCEPT}
@@ -116,8 +116,8 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
   }
 
   /**
-   * Returns the changes that let tasks reach their DNS server, or an empty list if the rules are in
-   * place.
+   * Returns the iptables changes that allow the DNS queries of tasks to reach the DNS server.
+   * Returns an empty list if no change is needed.
    */
   List<String> queries() {
     List<String> changes = new ArrayList<>();

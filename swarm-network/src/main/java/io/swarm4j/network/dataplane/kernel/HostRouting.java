@@ -27,8 +27,8 @@ final class HostRouting {
   private static final String TABLE = "5344";
 
   /**
-   * The start of the routing rules that take precedence over the host's main table and over the
-   * rules of most VPNs.
+   * The common prefix of the high-priority {@code ip rule} entries. Their priority of 100 puts them
+   * before the host's main table and before the rules of most VPNs.
    */
   private static final String FIRST = "pref 100 from ";
 
@@ -192,9 +192,9 @@ final class HostRouting {
   }
 
   /**
-   * Returns the swarm's rules and routes that exist in the kernel. The result includes routes to
-   * the swarm's bridges in the main table, which appear when another program has created or
-   * configured a bridge.
+   * Lists the swarm's routing rules and routes that currently exist in the kernel. The list
+   * includes any route to one of the swarm's bridges in the main routing table. Such a route
+   * appears when another program has created or configured the bridge.
    */
   private Set<String> present(Family family) {
     Set<String> entries = new TreeSet<>();

@@ -111,9 +111,9 @@ public record KernelConfig(
   }
 
   /**
-   * Returns a copy without the published ports and local addresses that {@code other} also has.
-   * This keeps the cost of an update proportional to the change. All other components are
-   * unchanged.
+   * Returns a copy that omits the published ports and local addresses that {@code other} also has.
+   * All other components are unchanged. Callers compute the NAT rule changes from such copies, so
+   * that the work depends only on how much two configurations differ.
    */
   KernelConfig without(KernelConfig other) {
     return new KernelConfig(

@@ -115,8 +115,8 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Starts a periodic check that stops the nft processes that have been idle for a while. The check
-   * ends when no such process is left.
+   * Starts a periodic check that stops idle {@code nft} processes. These processes are kept running
+   * between changes of the nftables rules. The check ends when none of them is left.
    */
   private void watchSessions() {
     if (!watchingSessions) {

@@ -120,7 +120,7 @@ final class Locations {
     }
   }
 
-  /** Returns the location of each address on a network. */
+  /** Returns the IP addresses of a network, each mapped to the node on which it is located. */
   SortedMap<Ip, Place> of(NetworkId network) {
     return byNetwork.getOrDefault(network, new TreeMap<>());
   }

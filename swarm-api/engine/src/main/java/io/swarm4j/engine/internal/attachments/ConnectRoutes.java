@@ -199,8 +199,9 @@ public final class ConnectRoutes {
   }
 
   /**
-   * Returns the id of the placeholder task with which {@code docker network connect} added a
-   * network endpoint. Returns an empty string if the container was created with that network.
+   * Returns the id of the internal task that holds the address of a container's network endpoint.
+   * Only an endpoint that {@code docker network connect} has added stores this id. Returns an empty
+   * string if the container was created with the network.
    */
   private static String addedFor(JsonNode place) {
     return place.path("DriverOpts").path(GuestServices.LABEL).asText();

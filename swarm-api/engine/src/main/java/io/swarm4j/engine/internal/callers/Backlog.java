@@ -273,8 +273,8 @@ final class Backlog {
     }
 
     /**
-     * Ends the stream gracefully unless writes were dropped, because a truncated response must not
-     * look complete.
+     * Ends the response normally, unless the client was cut off for falling too far behind. Such a
+     * response is truncated, and must not look complete.
      */
     @Override
     public void end() {

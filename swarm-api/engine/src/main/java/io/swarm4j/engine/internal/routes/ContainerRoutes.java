@@ -90,7 +90,8 @@ public final class ContainerRoutes {
       return CompletableFuture.completedFuture(ofTasks(call, filters));
     }
     NetworkNames names = NetworkNames.of(access);
-    // Apply the publish filter here, because the engine does not know all ports of tasks.
+    // Applies the "publish" filter here instead of passing it to the container engine, because the
+    // engine does not know all ports that tasks publish.
     List<PortFilter> wanted =
         filters.get("publish").stream().map(ports -> PortFilter.parse("publish", ports)).toList();
     Call known = call.with(names.forEngine(withoutPublish(call.request())));

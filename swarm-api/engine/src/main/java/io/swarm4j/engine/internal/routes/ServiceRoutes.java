@@ -82,8 +82,8 @@ public final class ServiceRoutes {
     if (!access.isTenant() && found.stream().mapToLong(Footprint::of).sum() <= MAX_CACHED) {
       return SwapFields.answer(call, texts.list(found, counts, view));
     }
-    // Bypass the cache. One cache for each scope, or one very large cache, would take memory that
-    // the swarm's state needs.
+    // Serializes a tenant's list or a very large list without the cache of serialized services.
+    // Caching such lists would take memory that the swarm's state needs.
     return Answers.texts(found, each -> SwapFields.forClient(call, text(each, counts, view)));
   }
 

@@ -43,9 +43,10 @@ public final class NetworkStatePublisher {
   static final int FEW = 50;
 
   /**
-   * The number of batching pauses for which the publisher holds back changes that affect only node
-   * objects. These changes can wait longer than others, because no task has to wait for them before
-   * it stops.
+   * The number of pauses for which changes that affect only node objects are held back. The
+   * publisher pauses after each update that goes to many workers, and sends other changes after a
+   * single pause. Node changes can wait longer, because no stopping task has to wait for their
+   * delivery.
    */
   private static final int PAUSES_FOR_NODES = 10;
 

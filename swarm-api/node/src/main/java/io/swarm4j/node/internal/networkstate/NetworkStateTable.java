@@ -28,9 +28,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network state as it was last sent to the worker nodes. It is indexed by topic (the key to
- * which workers subscribe, usually a network id) and by checksum bucket. Each object is reduced to
- * the needed fields and encoded once, however many workers receive it. This class is not
+ * The network state as it was last sent to the worker nodes. Each object is reduced to the fields
+ * that workers need, and is encoded only once for all workers.
+ *
+ * <p>The objects are indexed by topic and by bucket. A topic is a key to which workers subscribe,
+ * usually a network id. A bucket is a group of objects that share one checksum. This class is not
  * thread-safe.
  */
 final class NetworkStateTable {
@@ -184,8 +186,8 @@ final class NetworkStateTable {
   }
 
   /**
-   * Returns the part of the network state that every worker node with a data plane needs, whichever
-   * tasks it runs.
+   * Returns the part of the network state that is sent to every worker node with a data plane,
+   * regardless of the tasks that the node runs.
    */
   NetworkInterest common() {
     return common;

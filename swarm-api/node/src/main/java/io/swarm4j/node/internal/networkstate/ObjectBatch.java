@@ -83,8 +83,8 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
   }
 
   /**
-   * Creates a batch in which tasks and services are compressed against the versions that the worker
-   * already has.
+   * Creates a batch of updates for a worker node. Tasks and services are compressed with their
+   * previous versions as the dictionary, because the worker already has those versions.
    */
   static ObjectBatch differences(List<Step> steps) {
     List<Encoded> bases = new ArrayList<>();

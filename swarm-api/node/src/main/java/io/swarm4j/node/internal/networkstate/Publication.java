@@ -55,8 +55,11 @@ final class Publication {
   }
 
   /**
-   * Returns the updates that may affect a worker node when the part of the network state that it
-   * needs changes from {@code former} to {@code next}.
+   * Returns the updates that may be relevant to a worker node whose subscription is changing. These
+   * are the updates for all networks in either subscription.
+   *
+   * @param former the part of the network state that the worker needed before
+   * @param next the part of the network state that the worker needs now
    */
   List<Update> updatesFor(NetworkInterest former, NetworkInterest next) {
     Set<NetworkId> topics = new HashSet<>(former.topics());

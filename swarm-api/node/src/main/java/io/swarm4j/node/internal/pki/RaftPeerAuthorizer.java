@@ -14,13 +14,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes Raft peers. A manager certificate is not enough, because its owner must also still be
- * a manager in the swarm's state. This class is thread-safe.
+ * Decides whether another node may take part in Raft communication with this manager. The peer
+ * needs a manager certificate, and must also still be a manager in the swarm's state. This class is
+ * thread-safe.
  *
- * <p>The leader's state is authoritative, but a follower's state may be outdated. A follower must
- * accept managers that it does not know yet, because one of them may be the leader that would
- * update it. It therefore also accepts a certificate that is newer than the latest node change in
- * its state.
+ * <p>A follower's copy of the state may be outdated, and may not yet list the current leader as a
+ * manager. If the follower rejected that leader, it could never catch up. A follower therefore also
+ * accepts a certificate that was issued after the latest node change in its state. The leader needs
+ * no such exception, because its state is authoritative.
  */
 public final class RaftPeerAuthorizer implements Function<X509Certificate, BooleanSupplier> {
   /** The tolerated clock skew between managers. */

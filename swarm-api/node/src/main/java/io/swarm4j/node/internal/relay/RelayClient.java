@@ -184,7 +184,8 @@ final class RelayClient implements AutoCloseable {
         return;
       }
       if (peers.to(place.peer()) != asked) {
-        ask(); // Probes again, because the channel to the node was replaced during the probe.
+        // Repeats the probe, because its result is for a channel that has since been replaced.
+        ask();
       } else if (status.isOk()) {
         probing = false;
         pause = FIRST_PAUSE;

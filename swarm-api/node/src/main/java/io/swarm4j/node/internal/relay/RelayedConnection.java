@@ -68,7 +68,10 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     read();
   }
 
-  /** Resumes reading from the socket, because the call can send more data. */
+  /**
+   * Resumes reading from the local socket. Called when the gRPC call that relays the socket's data
+   * to the other machine can send again.
+   */
   void ready() {
     read();
   }
@@ -157,7 +160,9 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
    */
   void ended(boolean inOrder) {
     if (over || (inOrder && heardAll)) {
-      return; // The socket is closed after the remaining data has been written.
+      // No reset is needed. After a normal end, the socket closes once its remaining data is
+      // written.
+      return;
     }
     over = true;
     socket.config().setOption(ChannelOption.SO_LINGER, 0);

@@ -119,9 +119,10 @@ public final class KnownManagers {
   }
 
   /**
-   * Returns the manager to connect to next. This is the presumed leader if there is one, and
-   * otherwise a random manager that has not been tried yet. The presumed leader is cleared by this
-   * call, and is set again when a session succeeds or a manager redirects the node.
+   * Returns the manager to connect to next. This is the manager that is believed to be the leader,
+   * or otherwise a random manager that has not been tried yet. Each call forgets the believed
+   * leader, so that a failed attempt is followed by another manager. The leader becomes known again
+   * when a session succeeds or a manager redirects the node.
    *
    * @throws UnavailableException if no manager is known
    */

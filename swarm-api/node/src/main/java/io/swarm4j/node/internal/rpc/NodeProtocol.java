@@ -66,8 +66,8 @@ public final class NodeProtocol {
   static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
   /**
-   * The header with the {@link StateChecksums} of the network state that a node has from earlier
-   * sessions.
+   * The header in which a reconnecting node sends the {@link StateChecksums} of its copy of the
+   * network state. The leader then needs to send only the differences.
    */
   static final Metadata.Key<byte[]> CHECKSUMS =
       Metadata.Key.of("swarm4j-checksums-bin", Metadata.BINARY_BYTE_MARSHALLER);

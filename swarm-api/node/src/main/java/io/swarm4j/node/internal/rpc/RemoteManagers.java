@@ -39,8 +39,9 @@ public final class RemoteManagers implements Managers {
   private final Consumer<FromManager> news;
 
   /**
-   * The checksums of the network state that this node has received from leaders and passed to the
-   * listener {@code news}, or null if a leader cannot resume from that state.
+   * The checksums of this node's copy of the network state. They cover all messages that were
+   * passed to {@code news}, and let the next leader send only the differences. Null if the next
+   * leader must send the whole state.
    */
   private @Nullable StateChecksums checksums;
 

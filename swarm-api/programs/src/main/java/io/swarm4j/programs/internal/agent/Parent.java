@@ -42,8 +42,9 @@ public final class Parent {
   public static final String BOUND = "bound";
 
   /**
-   * The request {@code connect ADDRESS PORT SOURCE-PORT}, which returns the actual address and port
-   * to connect to for the given destination.
+   * The request {@code connect ADDRESS PORT SOURCE-PORT}, which translates the destination of a
+   * program's TCP connection. The response is the address and port on this machine to which the
+   * program must connect instead. {@code SOURCE-PORT} is the local port of the program's socket.
    */
   public static final String CONNECT = "connect";
 
@@ -120,8 +121,8 @@ public final class Parent {
   }
 
   /**
-   * Returns a stream for reading one response. Its buffer can be discarded afterwards, because no
-   * data follows a response.
+   * Returns a new buffered stream for reading one response. Discarding the stream afterwards loses
+   * no data, because the node sends nothing after a response.
    */
   private DataInputStream input() throws IOException {
     return new DataInputStream(new BufferedInputStream(socket.getInputStream(), 256));
