@@ -92,7 +92,10 @@ final class Backoff {
     busy = !amongFew && waited.compareTo(QUEUED) >= 0;
   }
 
-  /** Records that a registration was not answered within its {@link #limit}. */
+  /**
+   * Records that the agent's attempt to register with the leader got no answer within the timeout
+   * that {@link #limit} returned.
+   */
   void timedOut() {
     unanswered++;
   }

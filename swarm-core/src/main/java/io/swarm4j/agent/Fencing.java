@@ -136,12 +136,12 @@ final class Fencing {
   }
 
   /**
-   * Gives an assigned task a lease, which limits how long it may run without contact to the leader,
-   * if it needs one and has none yet.
+   * Gives an assigned task a lease if it needs one and has none yet. The lease limits how long the
+   * task may run without contact with the leader.
    *
-   * <p>This covers tasks with a {@code StopAfter} policy. It also covers fenced tasks (which must
-   * never overlap with their replacement) that the agent found already running, and that therefore
-   * never passed {@link #admit}.
+   * <p>Tasks with a {@code StopAfter} policy get their lease here. Fenced tasks, which must never
+   * overlap with their replacement, normally get their lease in {@link #admit} before they start.
+   * They get it here only if the agent found them already running.
    */
   void assigned(TaskRun run) {
     boolean minds =

@@ -35,8 +35,9 @@ final class FollowedCheck implements RunningCheck, Container.HealthListener {
   }
 
   /**
-   * Subscribes to the runtime's results for {@code check}. The result is empty if the runtime does
-   * not run the check, so that the agent must probe the task itself.
+   * Subscribes to the results of a health check that the runtime runs itself. Returns an empty
+   * optional if the runtime does not run {@code check}. In that case, the agent must probe the
+   * task.
    */
   static Optional<RunningCheck> of(
       Loop loop,

@@ -65,9 +65,11 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
   }
 
   /**
-   * Parses the output of a command with {@link ExecSpec#processes}. The text may be tab-separated,
-   * or in the format of {@code ps}, where spaces separate the columns and the last column may
-   * contain spaces.
+   * Parses the process list of a task, which is the output of an exec request that sets {@link
+   * ExecSpec#processes}.
+   *
+   * <p>The columns may be separated by tabs, or by spaces as in the output of {@code ps}. In the
+   * latter format, the last column may contain spaces.
    */
   public static ProcessTable parse(String text) {
     List<List<String>> lines = new ArrayList<>();

@@ -44,8 +44,9 @@ record StopCause(
   }
 
   /**
-   * Returns the cause for a task whose node has had no contact with a manager for {@code silence},
-   * the limit of the task's disconnect policy.
+   * Returns the cause for stopping a task whose node has lost contact with the managers.
+   *
+   * @param silence how long the task's disconnect policy lets the task run without contact
    */
   static StopCause isolated(Duration grace, NodeId node, Duration silence) {
     String why = "the node had no contact with a manager for " + silence;
@@ -63,8 +64,8 @@ record StopCause(
   }
 
   /**
-   * Returns a copy of this cause whose final status is not reported, for a node that has closed its
-   * session permanently.
+   * Returns a copy of this cause that stops a task without reporting its final status to the
+   * leader. This is used after the node has closed its session permanently.
    */
   StopCause unreported() {
     return new StopCause(grace, state, message, err, reason, false);

@@ -236,7 +236,10 @@ final class AssignmentRouter {
     }
   }
 
-  /** Discards the delayed stops when this manager loses leadership. */
+  /**
+   * Forgets the stop orders that are being held back until their tasks have stopped receiving
+   * traffic. Called when this manager loses leadership.
+   */
   void end() {
     withdrawing.clear();
   }

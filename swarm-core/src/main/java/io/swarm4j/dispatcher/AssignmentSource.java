@@ -86,9 +86,10 @@ final class AssignmentSource {
     ContainerSpec container = spec.task().container();
     Map<String, String> env = new TreeMap<>(container.env());
     env.putAll(parameters);
-    // Adds the run's start time, which is part of its idempotency key, only from feature level 5
-    // on. A leader of an earlier version could omit it, and so give another attempt of the run a
-    // different key.
+    // Passes the start time of the job run to the task, but only from feature level 5 on. The start
+    // time is part of the run's idempotency key. Below that level, a manager of an earlier version
+    // could become the leader and omit the time. Two attempts of the same run would then have
+    // different keys.
     if (run != null
         && WorkerLabels.isWorker(spec)
         && view.cluster().featureLevel() >= RUN_KEY_LEVEL) {
@@ -125,8 +126,9 @@ final class AssignmentSource {
   }
 
   /**
-   * Checks whether a task has been assigned to its node and has not terminated. A task can be bound
-   * to a node before it is assigned, and the node does not know the task until then.
+   * Checks whether a task has been handed to its node and has not terminated. A node id alone is
+   * not enough, because a task can have one before it reaches the state ASSIGNED. The node does not
+   * know the task until then.
    */
   private static boolean isWithItsNode(Task task) {
     return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED);

@@ -231,8 +231,8 @@ public final class Dispatcher implements Reconciler {
       return;
     }
     Session open = sessions.of(unfit.node());
-    // Closes the node's old session if it is still open. That happens if the node's message to
-    // close the session was lost, or this message has overtaken it.
+    // Closes the node's session if it is still open although the node reports that it has shut down
+    // its tasks. The node's request to close the session was either lost or has not arrived yet.
     if (open != null && !unfit.ended().isEmpty()) {
       open.send(new ToNode.Refused(unfit.why()));
       liveness.disconnected(open, unfit.why());
@@ -315,9 +315,10 @@ public final class Dispatcher implements Reconciler {
     }
     for (ToManager.TaskReport task : report.tasks()) {
       if (leases.claim(session, task.task()) && !task.status().state().isTerminal()) {
-        // Sends the assignment again, now that the session holds the task's lease. Agents of
-        // version 0.2.0 do not list their tasks when they register, so they claim a lease by
-        // reporting the task.
+        // Sends the assignment again, because this session has just become the holder of the task's
+        // lease and may now run the task. This is needed for agents of version 0.2.0. They do not
+        // list their tasks when they register, so they claim a lease only when they report the
+        // task's status.
         router.resend(task.task());
       }
     }

@@ -366,12 +366,12 @@ final class NodeLiveness {
   }
 
   /**
-   * Makes all nodes register again when a commit sets the swarm's failover time, the configured
-   * time within which work moves off a lost node. The nodes thereby learn the new, derived
-   * timeouts.
+   * Makes all nodes register again if the commit sets a failover time for a swarm that had none.
+   * The failover time limits how long work may take to move off a lost node. It determines new
+   * timeouts, which the nodes receive when they register.
    *
-   * <p>A node that still used Docker's timeouts could otherwise start a task that depends on a
-   * lease, and keep it running for longer than the leader now waits.
+   * <p>Otherwise a node would keep using Docker's timeouts. After losing contact, it could keep a
+   * task that depends on a lease running for longer than the leader now waits.
    */
   void committed(Commit commit) {
     for (Change change : commit.changes()) {

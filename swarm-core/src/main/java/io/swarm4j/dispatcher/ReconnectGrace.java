@@ -71,12 +71,13 @@ final class ReconnectGrace {
   }
 
   /**
-   * Restarts the extra time that nodes get to reconnect, in proportion to the number of nodes that
-   * are still awaited.
+   * Sets a new deadline by which the disconnected nodes must reconnect. The more nodes are still
+   * missing, the later the deadline is.
    *
-   * <p>This method is called only when that number reaches a new maximum or minimum. The wait thus
-   * continues while nodes reconnect, however slowly, but a flapping node cannot keep dead nodes
-   * from being marked as down.
+   * <p>While a deadline is pending, this method is called only when the number of missing nodes
+   * reaches a new high or a new low. The leader therefore keeps waiting as long as nodes reconnect,
+   * however slowly. A flapping node sets no new high or low, so it cannot keep dead nodes from
+   * being marked as down.
    */
   private void waitForTheRest(Transaction tx) {
     fewest = awaited.size();

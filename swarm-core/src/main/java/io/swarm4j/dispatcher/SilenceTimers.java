@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Detects nodes that have been silent for longer than their lease, the time-limited permission to
- * run tasks that heartbeats renew. It is used only in a swarm with a configured failover time. Each
- * node has a timer that restarts with every heartbeat and keeps running when the node's session
- * closes. This class is confined to the manager's loop.
+ * Detects nodes whose lease has expired because they have sent no heartbeat. A lease is a node's
+ * time-limited permission to run tasks, and each heartbeat renews it.
+ *
+ * <p>Each node has a timer that restarts with every heartbeat, and keeps running when the node's
+ * session closes. The timers are used only in a swarm with a configured failover time. This class
+ * is confined to the manager's loop.
  */
 final class SilenceTimers {
   private final Loop loop;

@@ -31,8 +31,8 @@ public record Relocation(String task, String from, String to, String why) {
    */
   public static @Nullable Relocation to(State state, Task successor) {
     Takeover takeover = successor.takeover();
-    // Detects a replacement that was placed on the original node, which is no move. This happens,
-    // for example, if the drain was cancelled before another node was found.
+    // Checks whether the replacement ended up on the same node as the old task, so that nothing has
+    // moved. This happens, for example, if a drain was cancelled before another node was found.
     boolean isBack =
         takeover != null
             && takeover.from().equals(successor.nodeId())

@@ -54,16 +54,17 @@ public record Hold(
   }
 
   /**
-   * Creates the status of a held release. Null collections are treated as empty.
+   * Creates the status of a service update that is waiting for jobs, canary tasks or approval. Such
+   * an update is called a held release. Null collections are treated as empty.
    *
    * @param stage the event that the release is waiting for
    * @param since the time at which the current stage began
-   * @param stableVersion the version of the spec that runs during the hold, or 0 if the service is
-   *     new and has no tasks yet
+   * @param stableVersion the version of the spec that runs while the release is held, or 0 if the
+   *     service is new and has no tasks yet
    * @param version the lowest spec version that canaries may run
    * @param firstRuns the number of the first run that counts for this release, for each job by name
    * @param completedJobs the names of the jobs that have completed a run for this release
-   * @param promoted whether a user has promoted the release
+   * @param promoted whether a user has approved the release
    */
   public Hold {
     firstRuns = Copies.map(firstRuns);

@@ -85,9 +85,11 @@ public record TaskStatus(
   }
 
   /**
-   * {@return a copy of this status in a later state, for a transition that the managers make} The
-   * reason and the error are cleared, unless the reason is a {@linkplain Reason#isHold() deliberate
-   * delay of the task's start}.
+   * {@return a copy of this status in a later state} This method is for transitions that the
+   * managers make.
+   *
+   * <p>The copy normally has no reason and no error. Both are kept only if the reason says that the
+   * task's start is {@linkplain Reason#isHold() being delayed on purpose}.
    *
    * @param newState the new lifecycle state
    * @param newAt the time of the transition

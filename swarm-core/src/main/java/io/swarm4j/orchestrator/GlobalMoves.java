@@ -32,8 +32,9 @@ final class GlobalMoves {
   private final Map<ServiceId, Set<TaskId>> leaving = new LinkedHashMap<>();
 
   /**
-   * The services in {@link #leaving} that must be checked again, because a relevant change has
-   * occurred.
+   * The services for which {@link #work} must check again whether their tasks in {@link #leaving}
+   * can be stopped. A service is added when one of its tasks changes, or when any object other than
+   * a task changes.
    */
   private final Set<ServiceId> changed = new LinkedHashSet<>();
 

@@ -57,8 +57,8 @@ final class Moves {
   private final Map<ServiceId, Map<TaskId, Departure>> leaving = new LinkedHashMap<>();
 
   /**
-   * The new tasks of the moves in progress, by service. A move is in progress until its new task
-   * has taken over and serves traffic.
+   * The replacement tasks of the moves in progress, by service. A move replaces a task with a task
+   * on another node. It is in progress until the replacement has taken over and serves traffic.
    */
   private final Map<ServiceId, Set<TaskId>> underWay = new LinkedHashMap<>();
 
@@ -265,8 +265,9 @@ final class Moves {
   }
 
   /**
-   * Retries or cancels moves in response to changes of tasks, nodes and the cluster. Then starts as
-   * many queued moves as the services' limits allow.
+   * Advances the moves of tasks to other nodes. First retries or cancels moves in response to
+   * changes of tasks, nodes and the cluster. Then starts as many queued moves as the limit of each
+   * service allows.
    */
   void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {

@@ -9,8 +9,9 @@ import io.swarm4j.store.Transaction;
 import java.util.List;
 
 /**
- * Starts a rolling replacement of a service's tasks when a secret or config gets a new version and
- * the service references it with the change policy {@code RESTART}.
+ * Starts a rolling replacement of a service's tasks when one of its secrets or configs gets a new
+ * version. This applies only if the service's reference to the secret or config has the change
+ * policy {@code RESTART}.
  */
 public final class PayloadChanges implements Reconciler {
 

@@ -168,9 +168,11 @@ final class PendingStarts {
   }
 
   /**
-   * Checks whether the next task of a slot must wait for {@code old} to terminate. A fenced task,
-   * which must never overlap with its replacement, is always awaited. Any other task is awaited
-   * only while its node is not down and its program has not exited or been killed.
+   * Checks whether the next task of a slot must wait for {@code old} to terminate.
+   *
+   * <p>If the two tasks must never overlap because the service is fenced, the next task always
+   * waits. Otherwise it stops waiting when the node of {@code old} is down, or when the program of
+   * {@code old} has exited or been killed.
    */
   static boolean mustBeAwaited(Transaction tx, Task old) {
     Node node = nodeOf(tx, old);
@@ -269,8 +271,8 @@ final class PendingStarts {
   private void giveUpLater(Transaction tx, TaskId predecessor) {
     Task task = tx.task(predecessor);
     if (task == null) {
-      // Does nothing, because the task was deleted in the same transaction. A later change reports
-      // the deletion.
+      // Schedules no timeout, because the predecessor was deleted in this transaction. The deletion
+      // is handled later, when it arrives as a change.
       return;
     }
     if (!tx.specOf(task).isFenced()) {
@@ -328,9 +330,9 @@ final class PendingStarts {
   }
 
   /**
-   * Restores the reason why a prepared task is waiting to start, after the task has been assigned a
-   * node or its node has returned. Until then, the task's status explained the problem with the
-   * node instead.
+   * Updates the status of a task whose start is being delayed, after the task has been assigned to
+   * a node or its node has reconnected. Until then, the status reported the missing node. It now
+   * shows the reason for the delay again.
    */
   void placed(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;

@@ -52,8 +52,9 @@ final class PlacementCheck {
       NodeId home = LocalData.home(state, service.id(), slot);
       Node node = home == null ? null : state.node(home);
       if (node != null && !takes(node, Set.of()) && node.id().equals(oneAfter(old))) {
-        // Returns false so that the old task is replaced on its own node, which keeps the new task
-        // with its volume data.
+        // The node with the slot's volume data can take the new task only after the old task has
+        // stopped. Returning false makes the old task stop first, so that the new task can run on
+        // that node.
         return false;
       }
     }

@@ -56,8 +56,8 @@ public final class Preemption implements Reconciler {
   private final Map<TaskId, List<TaskId>> waiting = new LinkedHashMap<>();
 
   /**
-   * The tasks that were just added to {@link #waiting}. They are handled immediately, without a
-   * scan of all waiting tasks.
+   * The unschedulable tasks that were just added to {@link #waiting}. The search for tasks to
+   * preempt runs immediately for these tasks, without scanning the rest of {@link #waiting}.
    */
   private final List<TaskId> arrived = new ArrayList<>();
 

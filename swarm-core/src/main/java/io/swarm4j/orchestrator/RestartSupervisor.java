@@ -398,11 +398,13 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
-   * Returns the restart delay after {@code old}, including the backoff for quick failures.
+   * Returns how long the replacement of {@code old} must wait before it starts, including the
+   * backoff for tasks that keep failing quickly. There is no delay if the node of {@code old} is
+   * drained.
    *
-   * <p>There is no delay if the task's node is drained. If the swarm has a failover time (a limit
-   * on how long work may take to move off a lost node), the delay applies only to a task that
-   * terminated on its own. Any other delay would exceed that limit.
+   * <p>A swarm can have a failover time, which limits how long work may take to move off a lost
+   * node. A delay would exceed that limit. In such a swarm, the delay therefore applies only if
+   * {@code old} terminated on its own.
    */
   private static Duration delay(
       Transaction tx, RestartPolicy policy, RestartHistory history, @Nullable Task old) {

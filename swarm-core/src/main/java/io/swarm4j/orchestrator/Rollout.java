@@ -484,9 +484,11 @@ final class Rollout {
   }
 
   /**
-   * Handles a new task that the scheduler could not place, and does nothing for other tasks. The
-   * task is retried on its predecessor's node in the order stop-first if possible. Otherwise the
-   * roll-out continues with the other slots.
+   * Handles a replacement task for which the scheduler found no node. Does nothing if the scheduler
+   * has not rejected {@code next}.
+   *
+   * <p>If possible, the replacement is retried on the old task's node, where the old task then
+   * stops first to make room. Otherwise the roll-out continues with the other slots.
    */
   private void hasNoPlace(Transaction tx, Replacement replacement, Task next) {
     if (replacement.settled || !TaskWaits.isRefused(next)) {

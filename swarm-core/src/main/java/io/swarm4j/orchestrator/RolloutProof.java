@@ -24,8 +24,8 @@ final class RolloutProof {
   }
 
   /**
-   * Checks whether any task that matches the current spec has run. Leftover tasks from an earlier
-   * deployment of an equivalent spec do not count.
+   * Checks whether any task with the service's current spec has run. If the service had an
+   * equivalent spec in the past, tasks that are left over from that time do not count.
    */
   static boolean hasAnyRun(State state, Service service) {
     return state.tasksOf(service.id()).stream()

@@ -206,8 +206,8 @@ public final class Takeovers {
   }
 
   /**
-   * Orders a task to stop because another task replaces it, and records the cause of that
-   * replacement as the task's reason.
+   * Orders a task to stop because another task replaces it. The task's status gets a reason that
+   * says why it is replaced, such as an update or a drain.
    */
   static void end(Transaction tx, Task task, Takeover takeover) {
     TaskWrites.shutDown(tx, task, reason(takeover), error(takeover));

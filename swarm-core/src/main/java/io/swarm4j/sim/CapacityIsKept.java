@@ -48,8 +48,8 @@ final class CapacityIsKept implements Invariant {
   }
 
   /**
-   * Returns whether the task needs anything that a node can run out of, that is, reserved
-   * resources, ports or a share of a per-node replica limit.
+   * Returns whether a node can be too full for the task. This is the case if the task's spec
+   * reserves resources, publishes ports, or limits the number of replicas per node.
    */
   private static boolean isConstrained(State state, Task task) {
     ServiceSpec spec = state.specOf(task);

@@ -200,9 +200,9 @@ final class FencesStory extends Story {
   }
 
   /**
-   * Returns a fault that removes a node without force, which succeeds only for a worker node that
-   * is not ready. When the fault ends, a new worker node with the same name replaces the removed
-   * node.
+   * Returns a fault that tries to remove a node without force. The removal succeeds only if the
+   * node is a worker that is not ready. When the fault ends, a new worker node with the same name
+   * replaces the removed node.
    */
   private static InjectedFault removal(String name) {
     List<CompletionStage<NodeId>> removals = new ArrayList<>();

@@ -6,9 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of a swarm that a simulated member has founded but that holds no data yet. It tracks only
- * the voters and their leader. Several such swarms may exist at once, and the first one that is
- * completely formed continues with the production manager code.
+ * A simplified model of a swarm that a simulated cluster member has founded, but that holds no data
+ * yet. The model tracks only the Raft voters and their leader.
+ *
+ * <p>Several such swarms may exist at once. When the first of them is completely formed, the
+ * simulation replaces its model with the production manager code.
  */
 final class FormingSwarm {
   final String id;

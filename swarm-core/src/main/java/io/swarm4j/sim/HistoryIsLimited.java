@@ -115,8 +115,9 @@ final class HistoryIsLimited implements Invariant {
     private int attempts;
 
     /**
-     * Returns whether there are more tasks than the limit and a terminated one could be deleted.
-     * The last task of the slot and the tasks that count as restart attempts must be kept.
+     * Returns whether the slot keeps more than {@code limit} tasks although one of its terminated
+     * tasks could be deleted. The slot's last task cannot be deleted, and neither can the tasks
+     * that the restart policy counts as attempts.
      */
     boolean exceeds(int limit) {
       int needed = Math.max(Math.min(attempts, limit), ended == all ? 1 : 0);

@@ -306,8 +306,8 @@ final class MachinePower {
       if (roles.isManager(machine)) {
         startManager(machine);
       } else {
-        // Starts the machine as a worker node, because it may have been removed from the Raft group
-        // while it was down.
+        // Resets the role to worker. A former manager may have been removed from the Raft group
+        // while its machine was down.
         machine.role = NodeRole.WORKER;
       }
       startNode(machine);

@@ -194,8 +194,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /**
-   * Returns whether a task is waiting to restart after tasks of the same spec version have exited
-   * in its slot.
+   * Returns whether a task is part of a crash loop. This is the case if the task is waiting to
+   * start, and a task with the same spec version has already exited on its own in the same slot.
    */
   private boolean isCrashing(Task task) {
     Reason reason = task.status().reason();

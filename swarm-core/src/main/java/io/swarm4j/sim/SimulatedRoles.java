@@ -108,8 +108,8 @@ final class SimulatedRoles {
   }
 
   /**
-   * Stores the manager address of a promoted machine. The request is rejected if the node is not
-   * meant to be a manager.
+   * Stores the manager address of a promoted machine. The request is rejected unless both the
+   * current role and the desired role of the node are manager.
    */
   private static Node announce(Transaction tx, SimulatedMachine machine) {
     Node node = tx.node(machine.id);

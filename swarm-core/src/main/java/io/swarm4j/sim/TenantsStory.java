@@ -55,8 +55,8 @@ final class TenantsStory extends Story {
       plan.at(at, "check who waits", TenantsStory::checkWaits);
     }
     plan.at(at.plusSeconds(10), "lift the quotas", TenantsStory::liftQuotas);
-    // Lifts the quotas a second time, because an earlier quota change may have waited for a leader
-    // and been applied after the first time.
+    // Lifts the quotas a second time. A request that sets a quota may have been waiting for a
+    // leader, and may have taken effect only after the quotas were first lifted.
     plan.at(at.plusSeconds(120), "lift the quotas again", TenantsStory::liftQuotas);
   }
 

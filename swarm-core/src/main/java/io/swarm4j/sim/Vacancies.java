@@ -52,8 +52,8 @@ record Vacancies(State state, Service service) {
   }
 
   /**
-   * Returns whether some node will certainly have room for a task's successor after the task has
-   * stopped.
+   * Returns whether some node is certain to have room for the replacement of {@code old}, once
+   * {@code old} has stopped and freed its resources.
    */
   boolean existAfter(Task old) {
     return exist(old.slot(), service.spec(), Set.of(old.id()));

@@ -79,8 +79,9 @@ final class Voters {
   }
 
   /**
-   * Returns whether the leader's disk is stalled while a reachable majority of voters have
-   * responsive disks.
+   * Returns whether the leader should step down because of its disk. This is the case if its disk
+   * has been stalled for {@code timeout}, while a majority of the voters are reachable and can
+   * still write.
    */
   boolean isOvertaken(Voter leader, Duration timeout) {
     return leader.isStalledFor(timeout)

@@ -155,9 +155,8 @@ final class WorkloadStory extends Story {
   }
 
   /**
-   * Adds a dependency on another service to the spec, in every second step of the scenario. A
-   * service depends only on a service whose name ends in a lower number, so that there are no
-   * cycles.
+   * Adds a dependency on another service to the spec if {@code step} is even. To avoid cycles, a
+   * service depends only on a service whose name ends in a lower number.
    */
   private static ServiceSpec withDependency(ServiceSpec spec, int step) {
     int own = spec.name().charAt(spec.name().length() - 1) - '0';

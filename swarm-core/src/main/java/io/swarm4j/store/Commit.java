@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param revision the revision that the commit produced
  * @param at the time at which the leader created the transaction
- * @param requests the numbers of the requests that other managers forwarded and that this commit
- *     contains
+ * @param requests the ids of the forwarded requests that this commit contains. A forwarded request
+ *     is a write that a follower has sent to the leader
  * @param changes the changes, at most one per object
  * @param before the state before the commit
  * @param after the state after the commit

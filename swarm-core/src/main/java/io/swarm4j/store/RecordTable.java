@@ -65,8 +65,8 @@ record RecordTable(
   }
 
   /**
-   * Returns the table of stored records that results from a change. The change may concern any kind
-   * of object, because any object can have a record as its owner.
+   * Returns a copy of this table with one change applied. The changed object need not be a record,
+   * because the table also indexes the objects that each record owns, and those can be of any kind.
    */
   RecordTable after(Change change) {
     RecordTable table =

@@ -110,9 +110,10 @@ public final class Rewind {
   }
 
   /**
-   * Returns the reconstructed state at the point to which this object has rewound the change
-   * history. The state gets the given revision, and contains no secrets, configs, records or usage
-   * accounts.
+   * Returns the earlier state that results from the commits undone so far. It contains no secrets,
+   * configs, records or usage accounts.
+   *
+   * @param revision the revision that the returned state reports
    */
   public View state(long revision) {
     return seen.alike(StoreTransaction.past(present.tables(), revision, past));

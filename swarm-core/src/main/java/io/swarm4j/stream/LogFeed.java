@@ -146,8 +146,8 @@ final class LogFeed {
   }
 
   /**
-   * Records that a line has left the buffer. Flow-control credit is returned to the node once half
-   * of the window has been consumed.
+   * Records that a log line has been consumed from the buffer. Once the consumed lines add up to
+   * half of {@link #CREDIT}, the node is allowed to send that many more bytes.
    */
   void taken(LogLine line) {
     heapBytes.addAndGet(-heapOf(line));

@@ -32,8 +32,8 @@ public final class NetworkLookup {
   public static final String ROUTER_LABEL = "swarm4j.scopes.router";
 
   /**
-   * The name of the network that a named scope's tasks join in the kernel data plane if their spec
-   * lists no network.
+   * The name of a tenant's default network in the kernel data plane. A task of the tenant joins
+   * this network if its spec lists no network.
    */
   public static final String DEFAULT_OF_SCOPE = "default";
 

@@ -129,10 +129,10 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
   }
 
   /**
-   * Checks that a directory either belongs to this manager or is new. Does not modify any file.
+   * Checks that a log directory either belongs to this manager or is new. Does not modify any file.
    *
-   * @return the stored member file, which has the original founders, or an empty optional if the
-   *     directory is new
+   * @return the member file that is stored in the directory, or an empty optional if the directory
+   *     is new. The stored file has the original list of the Raft group's initial members
    * @throws ConflictException if the directory belongs to another manager or group
    * @throws NewerDataException if only a newer version can read the directory
    */

@@ -47,8 +47,10 @@ final class MemberResolver extends NameResolverProvider {
   }
 
   /**
-   * Registers the address book of member {@code owner} for resolving the members of a group.
-   * Returns an action that unregisters the book.
+   * Makes this resolver use {@code addresses} to look up the members of a Raft group.
+   *
+   * @param owner the id of the member that maintains these addresses
+   * @return an action that undoes the registration
    */
   static Runnable use(String group, String owner, AddressBook addresses) {
     Book book = new Book(owner, addresses);

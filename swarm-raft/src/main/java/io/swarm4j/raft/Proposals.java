@@ -28,7 +28,7 @@ final class Proposals {
   /** Number of changed objects at which a batch is full. */
   static final int FULL_CHANGES = 200;
 
-  /** Size in bytes at which a batch is full. */
+  /** The size in bytes at which a batch of entries for the Raft log is full. */
   static final int FULL_BYTES = 3 << 19; // 1.5 MiB
 
   /**
@@ -133,8 +133,9 @@ final class Proposals {
   }
 
   /**
-   * Rejects an oversized entry and stops the queue. The store has already built on that entry, so
-   * it must give up leadership and discard its uncommitted state.
+   * Rejects an entry that is too large for the Raft log, and stops the queue. The store has already
+   * applied the entry to its uncommitted state, on which later entries depend. The store must
+   * therefore give up leadership and discard that state.
    */
   private CompletionStage<@Nullable Void> refuse(LogEntry entry, int length) {
     String why =

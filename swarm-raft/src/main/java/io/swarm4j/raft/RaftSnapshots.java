@@ -46,8 +46,9 @@ final class RaftSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSnapshots.class);
 
   /**
-   * Number of recent entries whose revisions are remembered. No snapshot is taken if the store's
-   * loop lags further behind.
+   * The number of recent log entries for which the resulting store revision is remembered. A
+   * snapshot needs this mapping to find the log position of the state that it contains. No snapshot
+   * is taken while the store lags behind the log by more entries than this.
    */
   private static final int REMEMBERED = 4096;
 
@@ -73,8 +74,9 @@ final class RaftSnapshots implements AutoCloseable {
   private static final int SOONER_THAN_SIZE = 16;
 
   /**
-   * An early snapshot is taken only after at least this many times the duration of the last
-   * snapshot has passed.
+   * The minimum pause between a snapshot and the next early snapshot, as a multiple of the time
+   * that the last snapshot took. A snapshot is early if the log has not yet reached the regular
+   * size threshold.
    */
   private static final int SHARE = 50;
 

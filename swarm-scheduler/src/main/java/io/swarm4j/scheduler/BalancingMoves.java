@@ -151,8 +151,8 @@ public final class BalancingMoves {
   }
 
   /**
-   * Simulates placing a task again, and records a move if the chosen node is better than the
-   * current node. Returns whether a move was recorded.
+   * Determines where the scheduler would place a running task now, and records a move if that node
+   * is better than the task's current node. Returns whether a move was recorded.
    */
   private boolean move(ServiceId service, Task task, int from) {
     TaskGroup group = model.groupOf(task, state);

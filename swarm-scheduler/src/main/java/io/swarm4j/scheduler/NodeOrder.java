@@ -35,7 +35,10 @@ final class NodeOrder {
     this.ranks = new long[nodes.slotCount()];
   }
 
-  /** Recomputes the rank of a node, and returns whether the node can take another task. */
+  /**
+   * Recomputes the values by which a node is ranked against other nodes for the next task. Returns
+   * whether the node can take another task.
+   */
   boolean weigh(int slot) {
     if (!model.checks.hasRoom(group, slot)) {
       return false;

@@ -95,9 +95,10 @@ final class QuotaGate {
   }
 
   /**
-   * Returns the tasks that were waiting for quota, and now fit, to the scheduler. This runs at the
-   * end of a scheduling round, so that these tasks do not take the quota that a replacement task
-   * needs.
+   * Passes waiting tasks back to the scheduler if they now fit into their scope's quota.
+   *
+   * <p>This method runs at the end of a scheduling round. Replacement tasks are therefore placed
+   * first, and the waiting tasks cannot take the quota that they need.
    *
    * @return false if another transaction is needed to finish
    */

@@ -20,15 +20,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the resources that the tasks of one scope (tenant) use in a given state, and checks
+ * Computes the resources that the tasks of one tenant's scope use in a given state, and checks
  * whether another task fits into the scope's quota.
  *
- * <p>A task counts from its assignment until it terminates, unless its node is down. Each slot
- * counts towards the quota with its largest task.
+ * <p>A task counts from its assignment until it terminates, unless its node is down. If a slot has
+ * several tasks at once, only the largest of them counts towards the quota.
  *
- * <p>Updates need extra resources, so a scope may temporarily use up to twice its quota. The extra
- * amount covers additional tasks in a slot, canary tasks, and global tasks that are leaving their
- * node.
+ * <p>Updates need extra resources, so all tasks together may temporarily use up to twice the quota.
+ * The extra amount covers additional tasks in a slot, canary tasks, and global tasks that are
+ * leaving their node.
  *
  * <p>The resources of a task that has just terminated stay reserved for its pending replacement in
  * the same slot.

@@ -91,8 +91,9 @@ final class ServiceUsage {
   }
 
   /**
-   * Clears the nodes that have active tasks of this service from {@code candidates}, which is a bit
-   * set by node position.
+   * Removes every node that has an active task of this service from {@code candidates}.
+   *
+   * @param candidates a bit set of nodes, indexed by their position in the node table
    */
   void removeFrom(long[] candidates) {
     if (counts.size() < table.slotAt.length / DENSE) {

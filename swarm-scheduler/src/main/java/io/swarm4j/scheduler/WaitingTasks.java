@@ -36,8 +36,9 @@ final class WaitingTasks {
   private Reason.NoSuitableNode reason = new Reason.NoSuitableNode(List.of());
 
   /**
-   * The fingerprint of the relevant tasks, nodes and rules ({@link ClusterModel#situationOf}) at
-   * the time when no node could take this group's tasks.
+   * The value of {@link ClusterModel#situationOf} when no node could take this group's tasks. If
+   * the current value differs, something that affects the group's placement rules has changed since
+   * then.
    */
   long situation;
 

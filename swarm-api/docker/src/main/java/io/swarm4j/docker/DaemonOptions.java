@@ -38,7 +38,8 @@ record DaemonOptions(
    * @param processes the directory in which the kernel lists processes, normally {@code /proc}
    */
   static DaemonOptions find(Path processes, Path dataRoot) {
-    // Identifies the daemon's process by this file, which the daemon keeps open.
+    // The daemon keeps this file open, so the loop below finds the daemon by searching for the
+    // process that has it open.
     Path database = dataRoot.resolve("volumes").resolve("metadata.db");
     if (!Files.exists(database)) {
       return NONE;

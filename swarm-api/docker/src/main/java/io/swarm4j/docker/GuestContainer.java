@@ -189,8 +189,9 @@ final class GuestContainer implements Container {
    */
   void heard(String action) {
     if (added && action.equals("die")) {
-      // Starts watching for a new process, because the container may restart. Newer Docker Engines
-      // report a restart only just before the program runs.
+      // Starts searching for the container's next process now, because the container may restart.
+      // Its DNS queries must be redirected before its program runs, and newer Docker Engines report
+      // a restart only just before that.
       expectStart();
     }
     if (List.of("start", "die", "destroy").contains(action)) {

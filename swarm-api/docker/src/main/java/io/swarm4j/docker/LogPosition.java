@@ -62,8 +62,8 @@ final class LogPosition {
   }
 
   /**
-   * Sets the time from which the log is read, before any line has been read. A read that resumes
-   * after a reconnect then skips earlier lines.
+   * Sets the time from which the log is read. Call this method before any line has been read. If
+   * the reading resumes after a reconnect, it then skips the lines that are older than this time.
    */
   void startAt(Instant time) {
     first = time;

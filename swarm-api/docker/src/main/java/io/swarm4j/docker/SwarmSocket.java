@@ -49,8 +49,9 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   /**
-   * Returns the socket for a node, without creating any file yet. The result is empty if the engine
-   * is not reached through a Unix socket, or the machine has no {@code /dev/shm}.
+   * Returns the socket on which a node serves the Engine API to its tasks, without creating any
+   * file yet. The result is empty if the engine is not reached through a Unix socket, or the
+   * machine has no {@code /dev/shm}.
    *
    * @param owner a name for the node that stays the same when the node restarts, and differs from
    *     the name of every other node on this engine

@@ -154,9 +154,9 @@ final class DotEnv {
     }
     int first = text.indexOf(quote, at + 1);
     if (quote == '\'' && first >= 0 && first < end && endsTheLine(first)) {
-      // The first quote after the opening one is preceded by a backslash and ends its line. Swarm4J
-      // 0.2.0 ended the value at that quote. Still end it there if reading on, as docker compose
-      // does, would cause a syntax error.
+      // Chooses the end of a single-quoted value that has \' at the end of a line. Docker Compose
+      // reads \' as an escaped quote and continues, whereas Swarm4J 0.2.0 ended the value there.
+      // The value continues as in Docker Compose, unless that would cause a syntax error.
       end = end < text.length() && endsTheLine(end) ? end : first;
       warnings.accept(
           line,

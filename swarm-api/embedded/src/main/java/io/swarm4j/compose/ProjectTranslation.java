@@ -141,7 +141,8 @@ final class ProjectTranslation {
     Yaml service = new SharedNamespaces(services, reading).translate(name, written);
     for (String key : List.of("command", "entrypoint")) {
       if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {
-        // Drops the key, because a null value selects the image's default.
+        // Removes a command or entrypoint that is set to null, because null means that the image's
+        // default applies.
         service = Tree.without(service, key);
       }
     }

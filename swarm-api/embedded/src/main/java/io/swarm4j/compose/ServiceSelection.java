@@ -132,7 +132,9 @@ final class ServiceSelection {
           ? !variable.isEmpty() && !reading.variables(payload.mark()).containsKey(variable)
           : !reading.files().resolve(file, reading.variables()).toFile().isFile();
     } catch (IllegalArgumentException noPath) {
-      return false; // Keeps the definition, so that PayloadReader reports the malformed path later.
+      // Keeps this secret or config in the compose file, so that PayloadReader reports its
+      // malformed path later.
+      return false;
     }
   }
 

@@ -98,8 +98,8 @@ public final class Folders {
   }
 
   /**
-   * Changes the owning user or group of a file. The id 0 leaves the file unchanged, because it
-   * stands for the user of this JVM, as whom all tasks run.
+   * Changes the owning user or group of a file. The id 0 leaves the file unchanged. All tasks run
+   * as the user of this JVM, and that user takes the place of root.
    */
   private static void own(Path file, String attribute, String id) throws IOException {
     int present = (int) Files.getAttribute(file, attribute);

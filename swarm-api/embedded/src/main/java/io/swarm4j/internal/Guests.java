@@ -110,8 +110,9 @@ public final class Guests {
    */
   public record Identity(ServiceId service, String container, String name) {
     /**
-     * Returns the spec of the placeholder service with the container's name and id added as service
-     * labels. Changing service labels does not replace the task.
+     * Returns a copy of {@code spec} with the container's name and id added as service labels. The
+     * spec belongs to the placeholder service that represents the standalone container in the
+     * swarm. Changing service labels does not replace the service's task.
      */
     public ServiceSpec in(ServiceSpec spec) {
       if (!spec.labels().getOrDefault(GuestServices.CONTAINER_LABEL, container).equals(container)) {

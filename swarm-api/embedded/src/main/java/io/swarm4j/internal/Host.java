@@ -242,9 +242,12 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Begins an API call, and must be invoked on the user's thread. The call is {@linkplain
-   * RequestContext#abandon marked as abandoned} when the user cancels or completes the returned
-   * stage, or when a {@link #join} of the stage is interrupted or times out.
+   * Begins an API call, which may consist of several requests to the leader. This method must be
+   * invoked on the user's thread.
+   *
+   * <p>If the user stops waiting, the call is {@linkplain RequestContext#abandon abandoned} and
+   * sends no further requests. This happens when the user cancels or completes the returned stage,
+   * or when a {@link #join} of the stage is interrupted or times out.
    *
    * @param steps starts the call's requests with the given context, and returns the stage of the
    *     last request

@@ -288,7 +288,8 @@ public final class Dashboard implements AutoCloseable {
     Task task = problem.task() == null ? null : view.task(problem.task());
     if (task != null
         && task.status().reason() instanceof Reason.AwaitingHealth waiting
-        // Omit the output of the health check, which may contain secrets.
+        // Shows only which check the task is waiting for. The output of the health check is
+        // omitted, because it may contain secrets.
         && task.status().err().isEmpty()) {
       return new Problem(task.id(), problem.name(), problem.state(), waiting, waiting.detail());
     } else if (task == null || !Disclosure.hasRuntimeText(task.status())) {

@@ -151,8 +151,8 @@ final class Plain {
   }
 
   /**
-   * Removes {@code prefix} from the paths of the faults. A record's constructor starts each path
-   * with the name of the record type, which is not a JSON field.
+   * Removes {@code prefix} from the field path of each validation error. A record's constructor
+   * starts each path with the name of the record type, but the JSON has no field with that name.
    */
   private static InvalidSpecException withoutPrefix(InvalidSpecException refused, String prefix) {
     return new InvalidSpecException(

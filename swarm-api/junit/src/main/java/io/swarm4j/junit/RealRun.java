@@ -73,8 +73,9 @@ final class RealRun extends SwarmRun<RealSwarm> {
   }
 
   /**
-   * Attaches the failure report again, to cover failures in the {@code BeforeEach} and {@code
-   * AfterEach} methods, and then ends all faults.
+   * Attaches the swarm's failure report to a failed test, and then ends all injected faults. The
+   * report is attached a second time here, to cover failures in the {@code BeforeEach} and {@code
+   * AfterEach} methods.
    */
   @Override
   void beforeClose(RealSwarm running, ExtensionContext context) {

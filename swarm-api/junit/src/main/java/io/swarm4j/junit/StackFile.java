@@ -85,7 +85,11 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
         .toList();
   }
 
-  /** Parses the {@code NAME=value} entries of an element of the annotation. */
+  /**
+   * Parses {@code NAME=value} entries from a {@code @SwarmTest} annotation into a map.
+   *
+   * @param element the name of the annotation attribute that holds the entries, for error messages
+   */
   static Map<String, String> pairs(String element, String[] entries) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (String entry : entries) {

@@ -89,7 +89,8 @@ final class TaskLogs implements AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (SwarmException | ExecutionException | TimeoutException incomplete) {
-      // Use the lines that have been collected so far.
+      // Ignores a failed or timed-out read, and continues with the log lines that have been
+      // collected so far.
     }
     Map<TaskId, List<LogEntry>> all = followed.copy();
     all.putAll(present.copy());

@@ -66,8 +66,8 @@ final class TaskMeters {
   }
 
   /**
-   * Forgets which tasks have ended unexpectedly and await a replacement. This is called before the
-   * whole state is read again.
+   * Clears the times at which slots lost their tasks, which are kept to measure how long a
+   * replacement takes. This method is called before the whole state is read again.
    */
   void reset() {
     losses.clear();

@@ -228,8 +228,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   /**
-   * Called when the node has started as a member of a swarm, whether it has just entered the swarm
-   * or has resumed from its data directory.
+   * Called when this node has started running in a swarm. The node has either just created or
+   * joined the swarm, or has resumed from its data directory.
    */
   void running(MemberNode member) {
     if (phase == Phase.FORMED) {

@@ -158,7 +158,8 @@ public final class SwarmNode implements AutoCloseable {
           if (group != null) {
             resumed.manage(group);
           } else if (resumed.identity().role() == NodeRole.MANAGER) {
-            // The node stopped while it was being promoted. Renewing its certificate repeats the
+            // The node has a manager's certificate but no Raft log, so it stopped in the middle of
+            // its promotion. Renewing the certificate fetches the Raft credentials and repeats the
             // promotion.
             resumed.renewSoon();
           }

@@ -38,8 +38,8 @@ final class KnownPorts {
           "(?<=://)[^\\s/,]*@|(?<![\\w.-])(" + NAME + "):(\\d{1,5})(?!\\w|[^\\s/,;?]*@)");
 
   /**
-   * Matches a name without a port where it can only be a host name, such as in a URL or after
-   * {@code -h}.
+   * Matches a host name that is not followed by a port. It matches only in positions where a word
+   * must be a host name, such as in a URL or after {@code -h}.
    */
   private static final Pattern HOST =
       Pattern.compile(

@@ -131,14 +131,16 @@ final class Launch {
   }
 
   /**
-   * Rewrites an argument or variable for a process of the task. Container paths, placeholders and,
-   * where necessary, host names and ports are replaced with their values on this machine.
+   * Adapts a command-line argument or the value of an environment variable, so that it works in a
+   * process on this machine. Container paths and placeholders are replaced with their local values.
+   * Host names and ports are replaced where necessary.
    *
-   * @param origin the description of the text in error messages, such as {@code its variable
-   *     PGHOST}
-   * @param before the name of the variable that holds the text, or the argument that precedes the
-   *     text
-   * @param beside whether the text belongs to an additional command, such as a health check
+   * @param origin describes where {@code text} comes from in error messages, such as {@code its
+   *     variable PGHOST}
+   * @param before the name of the variable, or the preceding argument
+   * @param text the argument or value to adapt
+   * @param beside whether {@code text} belongs to an additional command of the task, such as a
+   *     health check
    */
   private String mapped(String origin, String before, String text, boolean beside) {
     String local = withSecrets(text);

@@ -9,8 +9,8 @@ import java.util.List;
 @FunctionalInterface
 interface ClusterTroubles {
   /**
-   * Reports no problems. This is used when the application runs an embedded swarm instead of a
-   * cluster member.
+   * A supplier that never reports a problem. It is used when the application runs an embedded
+   * swarm, and therefore has no cluster member that could have problems.
    */
   ClusterTroubles NONE = List::of;
 

@@ -55,9 +55,12 @@ public interface Relays {
   void resolved(TaskId task);
 
   /**
-   * Returns the relay for a single TCP connection that the task is about to open, or null if no
-   * fault can apply. This method blocks briefly. During a partition, the returned address does not
-   * answer, so that the connection attempt times out.
+   * Returns the address of a proxy for a single TCP connection that the task is about to open. The
+   * proxy applies injected network faults to the connection. Returns null if no fault can apply.
+   * This method blocks briefly.
+   *
+   * <p>During a partition, the returned address does not answer, so that the connection attempt
+   * times out.
    *
    * @throws java.net.ConnectException if the destination refuses the connection
    */

@@ -22,8 +22,8 @@ public final class TaskLease {
    */
   public interface Holder {
     /**
-     * Passes the task's lease, its time-limited permission to run, to the container before the
-     * container starts.
+     * Passes the task's lease to the container before the container starts. The lease is the task's
+     * time-limited permission to run.
      */
     void runUnder(TaskLease lease);
   }

@@ -137,8 +137,11 @@ final class Listeners {
   }
 
   /**
-   * Releases the task's port mappings after the task has ended. During a simulated power failure,
-   * the ports are occupied by silent listeners instead, so that connection attempts time out.
+   * Cleans up the task's ports after the task has ended.
+   *
+   * <p>If all tasks share 127.0.0.1, this method releases the task's port mappings. Otherwise it
+   * acts only during a simulated power failure. It then occupies the task's ports with sockets that
+   * never answer, so that connection attempts time out.
    */
   void end() {
     Belongings kept = silence;

@@ -73,8 +73,8 @@ final class Peers {
   }
 
   /**
-   * Chooses the first address that is known to listen on the port, or simply the first address if
-   * that is not known.
+   * Chooses one of the addresses to which a host name has resolved. An address is preferred if the
+   * port is known to be open on it. Otherwise the first address is chosen.
    */
   private InetSocketAddress choose(List<InetAddress> addresses, int port) {
     PortMap shared = TaskAddresses.sharedBy(context);

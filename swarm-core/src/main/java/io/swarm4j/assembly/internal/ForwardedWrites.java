@@ -61,7 +61,10 @@ final class ForwardedWrites implements Reconciler {
    */
   private final ConflictTracker specified = new ConflictTracker(ForwardedWrites::isSpecified);
 
-  /** Tracks deletions of objects other than tasks. */
+  /**
+   * Tracks deletions of objects other than tasks, so that a repeated request cannot create an
+   * object again after a user has deleted it.
+   */
   private final ConflictTracker deleted = new ConflictTracker(ForwardedWrites::isDeleted);
 
   private final BiPredicate<State, StoreObject> readmission;

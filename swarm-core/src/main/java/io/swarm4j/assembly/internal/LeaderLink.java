@@ -74,10 +74,10 @@ public interface LeaderLink {
   }
 
   /**
-   * The leader's response to a forwarded write.
+   * The leader's response to a write that a follower has forwarded. The leader rejects the write if
+   * the follower computed it from outdated state.
    *
-   * @param committed the revision that contains the write, or null if the write was rejected as
-   *     stale
+   * @param committed the revision that contains the write, or null if the write was rejected
    * @param newest the revision that the follower must reach before it runs the request again
    */
   record Outcome(@Nullable Long committed, long newest) {}

@@ -159,8 +159,8 @@ public final class ManagerAssembly implements AutoCloseable {
   }
 
   /**
-   * Returns a request for this manager's control loop that applies a follower's write, or rejects
-   * it as stale.
+   * Wraps a write that a follower has forwarded in a request for this manager's control loop. The
+   * request applies the write, or rejects it if the follower computed it from outdated state.
    */
   public Function<Transaction, Outcome> request(Write write) {
     return tx -> forwarded.apply(tx, write);

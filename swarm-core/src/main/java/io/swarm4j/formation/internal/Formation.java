@@ -334,7 +334,8 @@ public final class Formation {
     Standing own = member.standing();
     Survey survey = survey(own, heard);
     report(survey);
-    // Keep polling, to notice when the second swarm is gone.
+    // Keeps polling all addresses while a majority of the configured members runs a different
+    // swarm, in order to notice when that swarm is gone.
     curious |= survey.secondSwarm().isPresent();
     boolean deadEnd = own.phase() == Phase.FORMING && survey.isDeadEnd();
     if (!deadEnd) {

@@ -43,21 +43,24 @@ public final class MemberReplacement {
   private static final String BY = "by ";
 
   /**
-   * How long an admitted member may take to become reachable before its position can be given to
-   * another member.
+   * How long a newly admitted manager may take to become reachable. After this time, another
+   * cluster member may replace it.
    */
   private static final Duration ARRIVAL = Duration.ofSeconds(30);
 
   private MemberReplacement() {}
 
   /**
-   * Admits a member as a manager, or starts to demote the node whose position the member will take.
+   * Admits a cluster member as a manager, or starts to demote the manager that the member will
+   * replace. The number of managers is limited by the configured list of members.
    *
    * @param address the address at which the other members reach the new member
-   * @param newNode creates the member's node record from the spec that it inherits
+   * @param newNode creates the member's node record from a spec, which is inherited from the
+   *     replaced node if there is one
    * @return the new node, or null if the member must try again later because another node is still
    *     being demoted
-   * @throws UnavailableException if no manager position is available
+   * @throws UnavailableException if the cluster has all its managers and none of them can be
+   *     replaced
    */
   public static @Nullable Node claim(
       Transaction tx,
@@ -160,8 +163,9 @@ public final class MemberReplacement {
   }
 
   /**
-   * Chooses the lost manager that a member with a new address replaces. A manager with the same
-   * host name is preferred, and otherwise the manager that has been gone the longest.
+   * Chooses the unreachable manager that a joining member will replace, when no manager has that
+   * member's address. A manager with the same host name is preferred. Otherwise the manager that
+   * has been unreachable the longest is chosen.
    *
    * @throws UnavailableException if no manager can be replaced
    */
@@ -182,7 +186,10 @@ public final class MemberReplacement {
                         + "; this member can join as soon as one of them is down"));
   }
 
-  /** Checks whether the swarm has a voting manager for each configured member. */
+  /**
+   * Checks whether the swarm has at least as many voting managers as the configured member list
+   * specifies.
+   */
   public static boolean areTaken(State state, MemberList members) {
     return state.nodes().stream()
             .filter(MemberReplacement::holdsPlace)

@@ -62,8 +62,8 @@ public final class ComposeProject {
 
   /**
    * Returns whether a finished task must be replaced although its restart policy says otherwise.
-   * This applies to a task of a {@link #RESTART_KILLED} service that was killed for a reason other
-   * than a failed health check.
+   * This is the case if the task was killed and its service has the label value {@link
+   * #RESTART_KILLED}. A kill after a failed health check does not count.
    */
   public static boolean replaces(ServiceSpec service, Task ended) {
     TaskStatus.ContainerStatus container = ended.status().container();

@@ -131,9 +131,11 @@ final class Quotations {
   }
 
   /**
-   * Marks every place where the text contains the complete value between word boundaries.
+   * Marks each occurrence of a complete sensitive value in the text for redaction. Occurrences
+   * inside a longer word are ignored.
    *
    * @param name the name that replaces the value in the redacted text
+   * @param whole the sensitive value
    */
   void findWhole(String name, String whole) {
     String value = whole.strip();

@@ -57,10 +57,12 @@ public final class ReleaseLabels {
   }
 
   /**
-   * Returns the update policy with the settings for jobs, canaries and approval from the given
-   * service labels, or the unchanged policy if there are no such labels.
+   * Reads the settings for jobs, canaries and approval from a service's labels, and returns {@code
+   * policy} with these settings applied. Returns {@code policy} unchanged if there are no such
+   * labels.
    *
-   * @throws InvalidSpecException if a label with the prefix is unknown or malformed
+   * @throws InvalidSpecException if a label has the prefix of these settings, but is unknown or
+   *     malformed
    */
   public static @Nullable UpdatePolicy read(
       @Nullable UpdatePolicy policy, Map<String, String> labels) {

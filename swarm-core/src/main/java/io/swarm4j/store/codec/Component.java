@@ -68,8 +68,8 @@ abstract class Component {
   }
 
   /**
-   * Returns whether the record component's type contains anything that was added to the stored
-   * format after the first feature level. See {@link ValueCodec#hasNewer}.
+   * Returns whether this record component can hold data that nodes at an older feature level cannot
+   * read. A feature level is a version of the stored format. See {@link ValueCodec#hasNewer}.
    */
   boolean hasNewer(Set<ValueCodec> seen) {
     return false;

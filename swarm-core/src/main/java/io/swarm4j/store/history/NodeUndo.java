@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the previous values needed to undo a change of a node's status, spec, role or drain.
+ * The previous values of a node's fields, which are needed to undo a change of the node.
  *
  * @param spec the previous spec, or null if the spec did not change
  */

@@ -49,9 +49,11 @@ public record Noted(List<Change> changes, int weight) {
   }
 
   /**
-   * Estimates the size in the change history of a commit that changes only tasks, as large commits
-   * usually do. To avoid examining every change, this method keeps all of them and assumes that
-   * each is as large as the last one.
+   * Prepares a commit that changes only tasks for the change history. Large commits are usually of
+   * this kind.
+   *
+   * <p>To avoid examining every change, this method does not filter out the irrelevant ones. It
+   * also estimates the total size by assuming that each change is as large as the last one.
    */
   public static Noted ofTasks(List<Change> all) {
     return all.stream().anyMatch(Undo::isOfNote)

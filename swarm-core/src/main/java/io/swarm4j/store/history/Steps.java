@@ -12,13 +12,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of a run of consecutive commits in the change history. Each commit is called a
- * step. Tasks that changed in the same way are grouped across all steps, which minimizes both the
- * size and the encoding time.
+ * The stored form of several consecutive commits in the change history. Each commit is called a
+ * step.
  *
- * @param heads the revision and time of each step, oldest first
+ * <p>Task changes are not stored commit by commit. Instead, all tasks that changed in the same way
+ * form one group, which minimizes both the size and the encoding time.
+ *
+ * @param heads the revision and time of each commit, oldest first
  * @param tasks the task changes, grouped by the kind of change
- * @param others the authors and the changes of objects other than tasks, for the steps that have
+ * @param others the authors and the changes of objects other than tasks, for the commits that have
  *     any
  */
 @SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared.

@@ -43,8 +43,8 @@ public record ReadKey(
   }
 
   /**
-   * Returns whether the query reads the application's stored records or the objects that a record
-   * owns. No reconciler rewrites the answers to such a query.
+   * Returns whether the query reads the application's stored records, or the objects that a record
+   * owns. The leader's reconcilers do not change the answer to such a query.
    */
   public boolean isAboutRecords() {
     return switch (query) {

@@ -29,8 +29,8 @@ public final class ReadSet {
   private final Set<ReadKey> keys = new LinkedHashSet<>();
 
   /**
-   * Gives this package access to package-private methods of the store's views and transactions, so
-   * that those methods need not be public.
+   * Lets the classes in this package call package-private methods of the store's views and
+   * transactions, which are in another package. Those methods therefore need not be public.
    */
   public interface Access {
     View recording(View view, ReadSet reads);

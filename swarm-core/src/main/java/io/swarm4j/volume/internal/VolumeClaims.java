@@ -253,8 +253,8 @@ public final class VolumeClaims {
   }
 
   /**
-   * Records that the task's volumes are on the task's node, except for volumes that no later task
-   * can reuse.
+   * Stores in the swarm's state that the task's volumes are on the task's node. Volumes that no
+   * later task can reuse are skipped.
    */
   private static void record(Transaction tx, Task task, Occasion occasion) {
     Node node = task.nodeId() == null ? null : tx.node(task.nodeId());

@@ -190,8 +190,8 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns the node to which the task is pinned because its service requires its local data, or
-   * null if the task may run on any node.
+   * Returns the node that has the task's volume data, if the service requires the task to run on
+   * that node. Returns null if the volumes do not restrict the task to one node.
    */
   public static @Nullable NodeId onlyHome(State state, Task task) {
     return isKept(state.specOf(task)) && isRequired(state, task) ? home(state, task) : null;

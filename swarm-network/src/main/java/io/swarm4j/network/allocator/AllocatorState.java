@@ -36,13 +36,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The in-memory state of an {@link Allocator} during one leadership: the owners of subnets,
- * addresses and ports, and the queues of objects that still need an allocation.
+ * The in-memory state of an {@link Allocator} while its manager is the leader. It consists of the
+ * owners of subnets, addresses and ports, and the queues of objects that still need an allocation.
  *
- * <p>{@link #absorb} records changes in the queues, and {@link #work} processes the queues in the
- * order networks, services, waiting objects, new tasks and nodes. Both run on the leader's control
- * loop. Work stops when the transaction is full and continues in the next turn, so a large batch
- * takes several log entries instead of one unbounded entry.
+ * <p>{@link #absorb} adds changed objects to the queues, and {@link #work} processes them. Networks
+ * come first, then services, retries of failed allocations, new tasks and finally nodes. Both
+ * methods run on the leader's control loop.
+ *
+ * <p>The work stops when the transaction is full, and continues in the next iteration of the loop.
+ * A large batch therefore takes several log entries instead of one entry of unbounded size.
  */
 final class AllocatorState {
   private static final Logger LOG = LoggerFactory.getLogger(Allocator.class);

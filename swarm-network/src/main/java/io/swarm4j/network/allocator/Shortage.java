@@ -50,8 +50,8 @@ record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
   }
 
   /**
-   * Returns the reason for waiting to report for a task whose service is itself still waiting for
-   * this missing resource.
+   * Converts the shortage of a service into a shortage for one of its tasks. The task reports the
+   * same reason as the service, and is retried when the service's allocation changes.
    */
   Shortage of(ServiceId service) {
     return new Shortage(service, reason, true);

@@ -70,9 +70,9 @@ final class TaskBook {
   }
 
   /**
-   * Prepares a new iteration of the leader's control loop. Clears the cached network requests, and
-   * releases the addresses of tasks that got them in the previous iteration and have already
-   * terminated.
+   * Prepares a new iteration of the leader's control loop. Clears the cache of the networks that a
+   * service's tasks request. Also releases the addresses of tasks that both received their
+   * addresses and terminated in the previous iteration.
    */
   void startTurn(Transaction tx) {
     lastService = null;

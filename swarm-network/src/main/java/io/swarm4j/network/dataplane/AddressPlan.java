@@ -88,7 +88,8 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Moves all addresses of a swarm into this plan's block, unless they are already in it.
+   * Renumbers all addresses of a swarm so that they lie in this plan's /16 address block. Does
+   * nothing if they are already in that block.
    *
    * @param ingress the current subnet of the swarm's ingress network
    */

@@ -326,8 +326,9 @@ public final class FrontendPlan {
   }
 
   /**
-   * Records in the port map which ports of the machine the balancer opened for virtual addresses.
-   * Does nothing if ports are not mapped.
+   * Records which actual port of 127.0.0.1 the balancer has opened for each port of a service's
+   * virtual address. This is needed only on a machine that has no other loopback address. On other
+   * machines, this method does nothing.
    */
   void opened(List<Listening> listening) {
     if (ports == null) {

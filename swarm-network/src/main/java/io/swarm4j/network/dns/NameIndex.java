@@ -121,7 +121,8 @@ final class NameIndex {
   }
 
   /**
-   * Returns the services on a network that might have a task with the given host name.
+   * Returns the services on a network whose tasks could have the given host name. The index does
+   * not contain tasks, so the caller must check whether such a task exists.
    *
    * @param name the host name in lower case
    */

@@ -19,10 +19,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A snapshot of the owners of all addresses, derived from the stored objects. A task owns its
- * addresses until it terminates, or until it is told to stop before it was assigned to a node. A
- * service owns its addresses until it is removed and has no tasks left, and a node while it is a
- * member.
+ * A snapshot of which task, service or node owns each allocated IP address, derived from the stored
+ * objects.
+ *
+ * <p>A task owns its addresses until it terminates. It loses them earlier if it is ordered to stop
+ * before it was assigned to a node. A service owns its addresses until it is removed and has no
+ * tasks left. A node owns its addresses as long as it belongs to the swarm.
  *
  * <p>Any manager can compute the snapshot, in time proportional to the number of tasks.
  *
@@ -31,7 +33,7 @@ import java.util.TreeMap;
  */
 public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
 
-  /** Returns the owners of all addresses in {@code state}. */
+  /** Computes which service, task or node owns each allocated IP address in {@code state}. */
   public static Holdings of(State state) {
     Holdings holdings = new Holdings(new TreeMap<>());
     for (Service service : state.services()) {

@@ -56,7 +56,10 @@ public final class PortConflicts {
       return text(port.published(), scope, holder, mode);
     }
 
-    /** Returns this conflict as a fault of the requesting service's spec. */
+    /**
+     * Returns this conflict as a validation error in the spec of the service that requested the
+     * port.
+     */
     public Fault fault() {
       return new Fault(
           Fault.Code.IN_USE,

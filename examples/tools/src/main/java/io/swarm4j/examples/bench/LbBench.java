@@ -123,8 +123,9 @@ final class LbBench {
     }
 
     /**
-     * Returns the benchmark goal {@code target} if it is positive and this proxy is the Swarm4J
-     * load balancer, and otherwise {@code NO_TARGET}. The other proxies have no goals to meet.
+     * Returns the value that a measurement of this proxy is expected to reach, or {@code NO_TARGET}
+     * if there is none. Only the Swarm4J load balancer is expected to reach {@code target}, and
+     * only if {@code target} is positive.
      */
     double aim(double target) {
       return isOurs() && target > 0 ? target : Measurement.NO_TARGET;

@@ -34,8 +34,8 @@ final class LossBench {
   private static final int SERVICES = 10;
 
   /**
-   * The divisor for the requested number of samples. One round of this benchmark takes as long as
-   * this many samples of the others.
+   * This benchmark divides the requested number of samples by this value, because one of its rounds
+   * takes as long as this many samples of other benchmarks.
    */
   private static final int SAMPLES_PER_ROUND = 5;
 

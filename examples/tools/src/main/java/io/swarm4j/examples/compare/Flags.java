@@ -8,7 +8,7 @@ import java.util.List;
  * and is dropped in {@code service create}.
  */
 final class Flags {
-  /** The docker CLI options with which a container still starts and keeps running. */
+  /** The docker CLI options that do not prevent a container from starting and staying up. */
   static final List<String> HARMLESS =
       List.of(
           "--env[-add] <A=1|A=2|B=|C=x~y|SLOT={{.Task.Slot}}|NAME={{.Service.Name}}>",

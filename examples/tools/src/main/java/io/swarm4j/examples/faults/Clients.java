@@ -21,9 +21,9 @@ final class Clients {
   private static final long OVERWRITE_PAUSE_MILLIS = 10;
 
   /**
-   * The pause after a call with an unknown outcome. A manager that is down fails every call
-   * immediately, and such calls would otherwise fill the history that is checked for
-   * linearizability.
+   * The pause after a call of which the client does not know whether it took effect. A manager that
+   * is down fails every call immediately in this way. Without the pause, these calls would flood
+   * the history that is checked for linearizability.
    */
   private static final long BACKOFF_MILLIS = 1_000;
 

@@ -113,8 +113,11 @@ final class FencedResource {
   }
 
   /**
-   * Returns when the singleton or shard named {@code part} was first written by a later lease
-   * holder on a different member than {@code from}, or an empty result if that has not happened.
+   * Returns the time at which another member took over a singleton or shard from the lease holder
+   * {@code from}. The takeover is the first write of a later holder on a different member. The
+   * result is empty if there has been no such write.
+   *
+   * @param part the name of the singleton or shard
    */
   synchronized Optional<Instant> takenOver(String part, Holder from) {
     return holdersOf(part).tailMap(from.token(), false).values().stream()
@@ -205,9 +208,10 @@ final class FencedResource {
   }
 
   /**
-   * Returns whether a process pause explains why a lease holder overlapped with the next holder.
-   * The pause must have begun before the next holder's first write, and the earlier holder must
-   * have stopped within a second of resuming.
+   * Returns whether a process pause explains why {@code holder} was still writing after {@code
+   * next} had taken over its lease. The pause must have begun before the first write of {@code
+   * next}. In addition, {@code holder} must have stopped writing within a second after the pause
+   * ended.
    */
   private boolean wasPaused(Holder holder, Holder next) {
     return pauses.stream()

@@ -78,8 +78,8 @@ public final class MemberCluster implements AutoCloseable {
 
   void start(@Nullable Switchboard network) throws IOException, InterruptedException {
     int port = network == null ? freePorts() : 0;
-    // Also allocates a fourth address, which is used only to test a longer list of members. Nothing
-    // runs there.
+    // Allocates one address more than there are members. Nothing runs at the extra address. It is
+    // used only to test a longer list of members.
     for (int number = 1; number <= MEMBERS + 1; number++) {
       String address =
           network == null
@@ -254,8 +254,9 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /**
-   * Raises a member's application version to at least one above the oldest member's. The change
-   * takes effect at its next start.
+   * Upgrades the application of one member to the lowest version that any member has, plus one. A
+   * member that already has a higher version keeps it. The change takes effect at the member's next
+   * start.
    */
   void upgrade(int number) {
     versions[number - 1] =

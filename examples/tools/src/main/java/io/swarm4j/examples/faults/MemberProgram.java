@@ -110,7 +110,8 @@ final class MemberProgram {
         Thread.sleep(pause);
       }
     } finally {
-      // Writes once more, because a lease holder is allowed to work until its code returns.
+      // Writes once more, although the lease may have ended. The code of a singleton or shard is
+      // allowed to keep working until it returns.
       write(part, lease);
     }
   }

@@ -284,7 +284,9 @@ public final class AdmissionChain implements AutoCloseable {
     private volatile boolean hasTurn;
     private volatile boolean hasRead;
 
-    // The fields before and outdated describe the latest execution of the request.
+    // The next two fields describe the latest execution of the request. They hold the state from
+    // which it started, and whether it found that an admission hook's decision was based on
+    // outdated state.
     private volatile View before = View.EMPTY;
     private volatile boolean outdated;
 

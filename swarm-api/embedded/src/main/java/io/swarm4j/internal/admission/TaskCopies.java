@@ -34,8 +34,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the bytes that nodes keep for the tasks of a service. The estimate covers the copies of
- * secrets and configs and the maximum output of templates. This class is thread-safe.
+ * Estimates how many bytes the secret and config files of a service's tasks take on the nodes,
+ * where each task has its own copy. The estimate also includes the largest possible output of
+ * templates. This class is thread-safe.
  */
 final class TaskCopies {
   /** The minimum size that is counted for a file, because a file in memory occupies whole pages. */

@@ -67,11 +67,11 @@ public final class CallQueue implements Reconciler {
   private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
 
   /**
-   * A job call that is stored in the job's queue until its run can start.
+   * A request to run a job, which is stored in the job's queue until the run can start.
    *
    * @param deadline when the caller stops waiting, by the swarm's clock
    * @param actor the user on whose behalf the run is started
-   * @param parameters the parameters of the run, which include the id of the call
+   * @param parameters the parameters of the run, which include the id of the request
    */
   record Ticket(Instant deadline, String actor, Map<String, String> parameters) {
     private Payload encode() {

@@ -146,7 +146,10 @@ public final class OptimisticUpdates {
             + " s; this update was not stored, so try again");
   }
 
-  /** Thrown to abort a request whose update function received a spec that is no longer current. */
+  /**
+   * Thrown to abort a compare-and-set, because the stored spec has changed since it was passed to
+   * the user's update function. The exception carries the current spec for the next attempt.
+   */
   private static final class Outdated extends RuntimeException implements Provisional {
     private static final long serialVersionUID = 1L;
     private final transient Object present;

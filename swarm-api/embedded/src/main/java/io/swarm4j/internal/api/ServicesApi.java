@@ -120,8 +120,9 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   }
 
   /**
-   * Sets the replicas of a service on behalf of an autoscaler, and remembers the number that the
-   * user declared. See {@link io.swarm4j.SwarmTransaction#autoscale}.
+   * Sets the number of replicas of a service on behalf of an autoscaler. The number that the user
+   * originally requested is stored separately in the service. See {@link
+   * io.swarm4j.SwarmTransaction#autoscale}.
    */
   public void autoscale(Transaction tx, Service present, int replicas) {
     ServiceSpec wanted = scaled(present.spec(), replicas);

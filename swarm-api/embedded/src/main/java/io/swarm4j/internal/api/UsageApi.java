@@ -28,8 +28,8 @@ public record UsageApi(Host host) {
   private static final int LEVEL = 3;
 
   /**
-   * The timeout for a leader that has stopped responding. A working leader always responds sooner,
-   * because it waits a shorter time for the nodes.
+   * How long a usage query waits for the leader's answer. This timeout expires only if the leader
+   * has stopped responding, because the leader itself waits a shorter time for the nodes.
    */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

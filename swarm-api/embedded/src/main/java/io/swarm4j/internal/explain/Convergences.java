@@ -84,9 +84,9 @@ public record Convergences(
   }
 
   /**
-   * Returns whether the service is being updated or has tasks that are not running yet, so that
-   * only a state change can produce an outcome. This check runs on every change, so it avoids
-   * counting the running tasks.
+   * Returns whether the service is being updated or has tasks that are not running yet. Such a
+   * service cannot converge just because time passes, but only after the state has changed. This
+   * check runs on every change, so it avoids counting the running tasks.
    */
   private boolean isOnItsWay(Service service) {
     UpdateStatus update = service.updateStatus();

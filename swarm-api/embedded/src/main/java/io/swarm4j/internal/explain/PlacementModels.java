@@ -70,8 +70,9 @@ public final class PlacementModels {
   }
 
   /**
-   * Redacts an explanation for a tenant's view. Nodes are replaced by the form that the tenant may
-   * see, and task counts that include other scopes are removed.
+   * Removes the information that a tenant may not see from the explanation of a task's placement.
+   * The details of nodes are hidden, and so are task counts that include other tenants' tasks. The
+   * explanation is unchanged if {@code view} is not confined to a tenant's scope.
    */
   public static Explanation shown(Explanation whole, View view) {
     if (view.confinedTo().isEmpty()) {

@@ -84,8 +84,9 @@ final class Coverage {
   }
 
   /**
-   * Checks whether the fault rules can affect a connection from a client outside of the swarm, such
-   * as the test. Such a client reaches only the services that publish a port.
+   * Checks whether the rules of an injected network fault can affect a client outside the swarm,
+   * such as the test itself. Only services that publish a port are considered, because such a
+   * client can reach no others.
    */
   boolean reachesApplication(List<Rule> rules) {
     View view = views.get();

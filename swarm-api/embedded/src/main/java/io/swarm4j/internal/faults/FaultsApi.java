@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * the caller's thread, and a lock serializes them. Each fault is in effect when its method returns.
  * Methods that kill a task or restart a node also wait until the managers have noticed.
  *
- * <p>A network fault that some task's traffic would escape is rejected rather than applied in part
- * (see {@link Coverage}). The price is that a test with native programs may have to declare them
- * with {@link #serverOnly}.
+ * <p>A network fault is rejected if some task could bypass it, because it would then apply only in
+ * part. See {@link Coverage}. The outgoing connections of a native program cannot be intercepted,
+ * so a test may have to declare with {@link #serverOnly} that such a program opens none.
  */
 final class FaultsApi implements Faults {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);

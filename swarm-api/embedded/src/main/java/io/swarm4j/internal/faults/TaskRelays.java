@@ -79,7 +79,11 @@ final class TaskRelays implements BackendRelays {
     }
   }
 
-  /** Wraps a name resolver, so that runtimes can also request relays from it. */
+  /**
+   * Returns a name resolver that delegates to {@code names} and also implements {@code Relays}.
+   * Through that interface, a runtime obtains the proxies that apply injected network faults to a
+   * task's traffic.
+   */
   NameResolver behind(NameResolver names) {
     return new RelayedNames(names);
   }
@@ -159,9 +163,12 @@ final class TaskRelays implements BackendRelays {
   }
 
   /**
-   * Returns the relay through which the load balancer must connect to a backend. During a
-   * partition, the relay accepts the connection and stalls it. Reporting a failure instead would
-   * make the load balancer try other backends and finally reset its client.
+   * Returns the address of the proxy through which the load balancer must connect to a backend, so
+   * that injected faults affect the connection.
+   *
+   * <p>During a partition, the proxy accepts the connection but passes no data. If the connection
+   * failed instead, the load balancer would try other backends and finally reset its client's
+   * connection.
    */
   @Override
   public InetSocketAddress connect(Choice choice) throws IOException {

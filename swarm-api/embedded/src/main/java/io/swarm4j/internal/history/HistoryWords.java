@@ -219,7 +219,12 @@ public final class HistoryWords {
         : Causes.of(earlier);
   }
 
-  /** Returns whether this change marks a task for replacement because its node was lost. */
+  /**
+   * Returns whether the managers have just ordered a task to stop because its node was lost.
+   *
+   * @param was the task before the change, or null if the task is new
+   * @param is the task after the change
+   */
   private static boolean isGivenUp(@Nullable Task was, Task is) {
     return was != null
         && was.isDesiredAlive()
@@ -364,8 +369,8 @@ public final class HistoryWords {
   }
 
   /**
-   * Returns the claims (reservations by service slots) that are in the volume version {@code one}
-   * but not in the version {@code other}.
+   * Returns the claims that {@code one} has and {@code other} does not have. The arguments are two
+   * versions of the same volume. A claim records that a slot of a service uses the volume.
    */
   private static List<Volume.Claim> without(@Nullable Volume one, @Nullable Volume other) {
     Set<Volume.Claim> others = other == null ? Set.of() : Set.copyOf(other.claims());

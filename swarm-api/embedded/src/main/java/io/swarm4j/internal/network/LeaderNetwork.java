@@ -57,8 +57,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   private volatile @Nullable Manager leading;
 
   /**
-   * Whether the last attempt to start the data plane found that another manager's process is
-   * running it.
+   * Whether the last attempt to start the data plane found that the data plane is already running
+   * in the process of another manager.
    */
   private volatile boolean elsewhere;
 

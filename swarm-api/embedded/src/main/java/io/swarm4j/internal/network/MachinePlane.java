@@ -30,7 +30,7 @@ public final class MachinePlane implements AutoCloseable {
   private volatile @Nullable UserSpacePlane plane;
 
   /**
-   * Creates the owner without starting the data plane.
+   * Creates an instance whose data plane is not started yet.
    *
    * @param name the name used for the data plane's threads
    * @param localhost whether published ports are also opened on 127.0.0.1

@@ -49,7 +49,7 @@ public final class NodeNetworks implements ManagerNetwork {
   /**
    * Creates an instance without any data planes.
    *
-   * @param views supplies the state that the data planes follow
+   * @param views supplies the current state of the swarm, from which the data planes are configured
    * @param lag the additional time that data planes in other processes need to apply a change; zero
    *     if there are no other processes
    */

@@ -29,11 +29,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the service and job specs for declared workers, which are the singletons, shards and jobs
- * that an application declares in code.
+ * Builds the service specs for the singletons, shards and jobs that an application declares in
+ * code. Such a declaration is called a worker.
  *
- * <p>The image tag encodes the worker's kind and number of shards, so that a task runs only on a
- * node that declares the same kind and number.
+ * <p>The image tag of each spec encodes the kind of the worker and its number of shards. A task
+ * therefore runs only on a node whose application declares the same kind and number.
  */
 public final class WorkerSpecs {
   private static final int MAX_SHARDS = 1024;

@@ -179,8 +179,8 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     try {
       return request(request, new byte[0]);
     } catch (IllegalArgumentException malformed) {
-      // Does not proxy the request. The malformed URI is reported after the whole request has
-      // arrived.
+      // Handles a request with a malformed URI locally instead of proxying it. The error is
+      // reported after the whole request has arrived.
       return null;
     }
   }

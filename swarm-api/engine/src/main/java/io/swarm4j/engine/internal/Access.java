@@ -211,10 +211,11 @@ public record Access(
   }
 
   /**
-   * Returns whether a short reference, which matches the id prefix of a swarm object, may instead
-   * identify an object of the node's container engine. The engine's object takes precedence,
-   * because a reference such as {@code db} is more likely a name than an id prefix. This method may
-   * query the engine, and then blocks for up to one second.
+   * Returns whether a short reference may identify an object of this node's container engine.
+   *
+   * <p>A reference such as {@code db} can be both the name of an engine object and the id prefix of
+   * a swarm object. The engine's object takes precedence, because the user more likely meant a
+   * name. This method may query the engine, and then blocks for up to one second.
    */
   public boolean mayMeanEngines(String kind, String reference) {
     return engine != null

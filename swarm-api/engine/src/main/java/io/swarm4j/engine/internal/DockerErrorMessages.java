@@ -82,9 +82,10 @@ final class DockerErrorMessages {
           text(
               "ServiceSpec\\.task\\.container\\.configs",
               fault -> isUnknown(fault) ? "config not found: " + fault.value() : afterColon(fault)),
-          // Docker has no messages for the next two entries, so the whole validation error is
-          // shown. A network error may quote the kernel's message. For the second entry, the remedy
-          // alone would not name the invalid field.
+          // The next two entries show the whole validation error, because Docker has no message for
+          // these errors. The text after the colon would not be enough. For a network, it may be
+          // only a message from the kernel. For the other types, it would not name the invalid
+          // field.
           text("NetworkSpec\\.(encrypted|ipv6)", Fault::toString),
           text("(Labels|Affinity|Dependency|TopologyLimit|SoftConstraint)\\b.*", Fault::toString),
           text(".*", DockerErrorMessages::afterColon));

@@ -17,8 +17,10 @@ public final class Digests {
 
   /**
    * Returns the container id that clients see for a task, or an empty string if the task has no
-   * container. If the runtime uses the task id as its container id, a 64-digit hash is returned
-   * instead, so that an id never refers to both a task and a container.
+   * container.
+   *
+   * <p>Some runtimes use the task id as the container id. A client could then not tell whether an
+   * id means the task or the container, so this method returns a 64-digit hash of the id instead.
    */
   public static String containerId(Task task) {
     TaskStatus.ContainerStatus container = task.status().container();

@@ -30,9 +30,12 @@ public final class HostPorts {
   }
 
   /**
-   * Returns the port in {@code given} that the swarm has allocated for {@code port}, whose spec
-   * leaves the published number open. The match is removed from {@code given}, because two ports
-   * may differ only in their allocated numbers.
+   * Returns {@code port} with the published number that the swarm has allocated for it, or
+   * unchanged if there is none.
+   *
+   * @param port a port whose spec does not set a published number
+   * @param given the allocated ports of the service. The matching port is removed from this list,
+   *     because two ports may differ only in their allocated numbers
    */
   private static PortSpec numbered(PortSpec port, List<PortSpec> given) {
     for (PortSpec each : given) {

@@ -131,8 +131,9 @@ final class KafkaSettings {
   }
 
   /**
-   * Returns the ports on which a node is ready for its clients: those of the broker, or of the
-   * controller if it has no other role. The result is empty if the variables name no listener.
+   * Returns the ports that must be open before a Kafka node counts as ready. These are normally the
+   * broker's listener ports. For a node that is only a controller, they are the controller's ports.
+   * The result is empty if the environment variables define no listener.
    */
   static int[] ports(Map<String, String> env) {
     Properties settings = new Properties();

@@ -103,8 +103,8 @@ final class AddressWatch {
 
   private void compare(HostAddresses present) {
     boolean misses = !lost(present).isEmpty();
-    // A loss must be seen twice, because an address disappears briefly while its DHCP lease is
-    // renewed.
+    // Treats an address as lost only if two consecutive checks find an address missing, because an
+    // address disappears briefly while its DHCP lease is renewed.
     boolean lasts = misses && missedBefore;
     missedBefore = misses;
     if (lasts) {

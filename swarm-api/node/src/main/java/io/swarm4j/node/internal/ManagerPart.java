@@ -660,8 +660,9 @@ public final class ManagerPart implements AutoCloseable {
   private final class Standing implements AuthInterceptor.Membership {
 
     /**
-     * Returns the feature level of the swarm. Until the state has been loaded, this is the lowest
-     * level, so that every caller is accepted.
+     * Returns the swarm's feature level, which is the version of its stored data and protocol.
+     * Until the state has been loaded, this method returns the lowest level, so that no calling
+     * node is rejected because of its version.
      */
     @Override
     public int featureLevel() {

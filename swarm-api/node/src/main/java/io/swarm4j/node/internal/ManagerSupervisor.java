@@ -90,8 +90,9 @@ final class ManagerSupervisor {
   void announceUntilHeard(ManagerPart part) {
     if (part.manager().isLeading()) {
       if (!part.isRecorded()
-          // Check again later, because this manager may lose leadership before it has recorded its
-          // own address.
+          // Checks again later whether the state contains this manager's address. A leader records
+          // its own address, but if it loses leadership first, it must announce the address to the
+          // new leader.
           && node.manager() == part) {
         agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
       }

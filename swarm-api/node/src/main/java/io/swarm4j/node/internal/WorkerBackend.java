@@ -66,8 +66,9 @@ record WorkerBackend(
   }
 
   /**
-   * Returns a completed stage if the worker knows its tasks, and a failed stage otherwise. After a
-   * restart, a worker knows its tasks only once it has reached a manager.
+   * Returns a completed stage if this worker node knows which tasks are assigned to it, and a
+   * failed stage otherwise. After a restart, the node does not have this information until it has
+   * reached a manager.
    */
   @Override
   public CompletionStage<?> caughtUp() {

@@ -261,9 +261,11 @@ final class ProgramTask implements TaskExtension {
   }
 
   /**
-   * Returns whether this task runs the image's server. A server's image can also run client tools,
-   * so a task whose first argument is a command rather than an option counts as a server only once
-   * it has listened on a port.
+   * Returns whether this task runs a server that never opens connections itself.
+   *
+   * <p>The image of such a server can also run client tools. If the task's first argument is a
+   * command rather than an option, the task may be running such a tool. It then counts as a server
+   * only once it has listened on a port.
    */
   @Override
   public boolean isServerOnly() {

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Puts the swarm's DNS server in front of the Docker Engine's resolver, for a container that was
- * not created on a swarm network. The Docker Engine chooses the resolver's upstream servers once,
- * when it creates a container. It also queries them from the host, so they cannot tell which
- * container is asking.
+ * Redirects a container's DNS queries from the Docker Engine's resolver to the node's DNS server.
+ * This is for a container that was not created on a swarm network.
  *
- * <p>The container's queries are therefore redirected to the node's DNS server. That server
- * forwards the names that it does not know back to the Docker Engine's resolver, through a port of
- * the container that only the node can reach.
+ * <p>The node's server cannot simply be an upstream server of the Docker Engine's resolver. The
+ * Docker Engine chooses the upstream servers only once, when it creates a container. It also
+ * queries them from the host, so an upstream server cannot tell which container is asking.
+ *
+ * <p>If the node's server does not know a name, it forwards the query back to the Docker Engine's
+ * resolver. It uses a port of the container that only the node can reach.
  *
  * @param server the node's address on one of the container's overlay networks
  * @param container the container's address on that network

@@ -28,8 +28,8 @@ final class FlowTimeouts {
   private FlowTimeouts() {}
 
   /**
-   * Returns the nft commands that add the timeout policies to the host's table. The host's own
-   * connections keep their timeouts.
+   * Returns the nft commands that override the connection tracking timeouts for the swarm's
+   * connections in the host's namespace. Other connections of the host keep their timeouts.
    */
   static List<String> inHost() {
     String insert = "insert rule " + Family.V4.table() + " postrouting ";

@@ -109,8 +109,8 @@ final class HostRouting {
    * than {@code before}.
    */
   void change(List<Overlay> before, List<Overlay> after) {
-    // Restore both families, because a bridge loses all of its routes when its address of either
-    // family changes.
+    // Writes the entries for both IPv4 and IPv6, even if only one family has changed. A bridge
+    // loses all of its routes when either of its addresses changes.
     if (Stream.of(Family.values()).anyMatch(of -> !wanted(of, before).equals(wanted(of, after)))) {
       put(Family.V4, after);
       if (hasIpv6(before) || hasIpv6(after)) {

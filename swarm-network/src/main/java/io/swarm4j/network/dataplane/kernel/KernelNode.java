@@ -66,8 +66,9 @@ public final class KernelNode {
   private final AppliedRevision applied = new AppliedRevision();
 
   /**
-   * Tracks which local changes have been applied, such as a task that has started. The revision of
-   * the swarm's state does not cover these changes.
+   * Lets callers wait until a change on this node, such as the start of a task, has been applied to
+   * the kernel. These changes are numbered separately, because they do not advance the revision of
+   * the swarm's state.
    */
   private final AppliedRevision local = new AppliedRevision();
 

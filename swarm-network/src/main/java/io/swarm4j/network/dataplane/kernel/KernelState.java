@@ -227,8 +227,9 @@ final class KernelState {
     EncryptionTable table = EncryptionTable.of(before, port(before));
     EncryptionTable nextTable = EncryptionTable.of(after, port(after));
     ipsec.begin(last, next, table, nextTable);
-    // Isolate both the old and the new networks during the change, because a network of a named
-    // scope must be isolated for as long as its bridge exists.
+    // Isolates both the old and the new networks during the change. A tenant's network must be
+    // isolated for as long as its bridge exists, and the bridges are only created and deleted
+    // below.
     IsolationTable both = isolation(after).withOverlaysOf(isolation(before));
     change(isolation(before), both);
     // Changes the devices before the NAT rules. Traffic to removed endpoints then stops before the

@@ -272,8 +272,8 @@ record NatTable(
   }
 
   /**
-   * Returns the host's IPv4 table, which contains the published ports, the overlay networks, and
-   * the addresses that decide which packets are masqueraded.
+   * Returns the IPv4 NAT table for the host's network namespace. The table contains the published
+   * ports, the overlay networks, and the addresses that decide which packets are masqueraded.
    */
   static NatTable ofHost(KernelConfig config) {
     Elements found = new Elements(Family.V4);
@@ -559,9 +559,11 @@ record NatTable(
   }
 
   /**
-   * Adds the commands that update the round-robin chains. An unused chain is flushed but kept for
-   * the next entry with the same key, because older kernels refuse to delete a chain together with
-   * the element that refers to it.
+   * Adds the nft commands that turn this table's round-robin chains into those of {@code next}.
+   *
+   * <p>A chain that is no longer needed is flushed but not deleted, because older kernels refuse to
+   * delete a chain together with the map element that refers to it. The chain is reused if an
+   * element with the same key is added later.
    */
   private void changeTurns(NatTable next, List<String> commands) {
     next.turns.forEach(

@@ -33,7 +33,11 @@ final class Overlays {
   private final Map<NetworkId, Part> parts = new HashMap<>();
   private @Nullable Set<Ip> here;
 
-  /** An overlay network together with its IPv4 addresses that are located on this node. */
+  /**
+   * The cached configuration of one overlay network.
+   *
+   * @param here the IPv4 addresses of the network that are in use on this node
+   */
   private record Part(Overlay overlay, Set<Ip> here) {}
 
   /**

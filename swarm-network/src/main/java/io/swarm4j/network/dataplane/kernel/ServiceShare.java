@@ -37,9 +37,9 @@ record ServiceShare(
     Map<NetworkId, List<VirtualService>> virtual) {
 
   /**
-   * A placeholder network id under which the ingress virtual addresses of tenants' services are
-   * listed. Only routers (services such as reverse proxies that may reach all tenants) may use
-   * these addresses.
+   * A placeholder network id that groups the virtual addresses which tenants' services have on the
+   * ingress network. Only routers may use these addresses. A router is a service that may reach all
+   * tenants, such as a reverse proxy.
    */
   static final NetworkId ROUTED = new NetworkId(0, 0);
 

@@ -8,12 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The host side of a task's veth pair that is not attached to its overlay's bridge, or is attached
- * without hairpin mode.
+ * A misconfigured host-side interface of a task's veth pair. The interface should be attached to
+ * the bridge of its overlay network in hairpin mode.
  *
- * <p>The interface is detached when the bridge is deleted, and is not reattached to a new bridge.
- * The Docker Engine attaches it without hairpin mode. A task that connects to a published port of
- * its own node then gets no reply whenever it is itself chosen as the backend.
+ * <p>It can be misconfigured in two ways. If the bridge is deleted, the interface is detached, and
+ * is not attached to a new bridge automatically. If the Docker Engine attaches the interface,
+ * hairpin mode is off.
+ *
+ * <p>Without hairpin mode, a task cannot reach itself through a published port of its own node. It
+ * gets no reply whenever the load balancer chooses that same task as the backend.
  */
 record Stray(String task, Link interfaceOfHost, Overlay overlay) {
 

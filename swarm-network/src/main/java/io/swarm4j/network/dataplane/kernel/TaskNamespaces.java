@@ -34,8 +34,8 @@ final class TaskNamespaces {
   private final NamespaceTools host;
 
   /**
-   * The open nft sessions of the tasks whose services changed recently, by task id. A session saves
-   * the next change from starting a process.
+   * The nft processes that are kept running for tasks whose services changed recently, by task id.
+   * The next change can reuse such a process instead of starting a new one.
    */
   private final Map<String, NftChanges> sessions = new TreeMap<>();
 

@@ -1,6 +1,7 @@
 /**
  * <strong>Not API.</strong> Attaches standalone containers to the attachable networks of the swarm.
- * A placeholder task holds the addresses of each such container, which the code calls a guest.
+ * The code calls such a container a guest. Each guest has a placeholder task, which holds the
+ * guest's addresses.
  *
  * <p>Start with {@link io.swarm4j.engine.internal.attachments.GuestRoutes}.
  */

@@ -77,7 +77,9 @@ public final class EngineOutlet implements Outlet {
       Request plain = ApiVersion.of(head) == null ? head : head.withoutFirstSegment();
       return plain.segments().isEmpty() || isOurs(plain) ? null : engine.peer();
     } catch (SwarmException refused) {
-      return null; // Handle the request locally, which produces the error response.
+      // Does not forward the rejected request to the engine. This node handles it instead, and
+      // responds with the error.
+      return null;
     }
   }
 

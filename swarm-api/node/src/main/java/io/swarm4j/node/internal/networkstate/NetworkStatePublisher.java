@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * connecting nodes would cause a message to all other nodes.
  */
 public final class NetworkStatePublisher {
-  /** The largest number of workers to which an update can be sent without a pause afterwards. */
+  /**
+   * The threshold for batching. After an update has been sent to more worker nodes than this, the
+   * publisher pauses and combines further changes into one update.
+   */
   static final int FEW = 50;
 
   /**
@@ -66,8 +69,9 @@ public final class NetworkStatePublisher {
   private @Nullable NetworkStateTable table;
 
   /**
-   * The number of batching pauses that must still pass before changes that affect only node objects
-   * are sent to the worker nodes.
+   * The number of pauses that remain before the next update is sent, unless an urgent change ends
+   * the wait earlier. The publisher pauses after a large update in order to batch further changes.
+   * Changes that affect only node objects wait until this count is zero.
    */
   private int pauses;
 
@@ -227,12 +231,12 @@ public final class NetworkStatePublisher {
   }
 
   /**
-   * Recomputes which part of the network state a worker node needs and, if that has changed, sends
-   * the worker the objects that it now needs.
+   * Recomputes which network objects a worker node needs, since each node receives only a selection
+   * of them. If the selection has changed, sends the node the objects that it now needs.
    *
-   * @param unsent the set of updates that the worker has not been sent yet, or null if the worker
-   *     has been sent nothing so far
-   * @return whether the needed part has changed, in which case the worker is now up to date
+   * @param unsent the updates that the node has not been sent yet, or null if the node has been
+   *     sent nothing so far
+   * @return whether the selection has changed, in which case the node is now up to date
    */
   private boolean reconsider(NetworkSubscription subscription, @Nullable Publication unsent) {
     View view = table == null ? views.get() : table.view();

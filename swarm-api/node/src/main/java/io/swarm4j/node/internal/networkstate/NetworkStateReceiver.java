@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Applies the messages from {@link NetworkStatePublisher} to the state that a worker's data plane
- * follows.
+ * Applies the messages from {@link NetworkStatePublisher} to the copy of the network state that a
+ * worker node's data plane reads.
  *
- * <p>The receiver keeps all objects that it was sent, even while the data plane follows a manager
- * in the same process. This costs memory, but lets the next session send only the differences. This
- * class is not thread-safe, and the node calls it on its {@code -watch} loop.
+ * <p>If the node also runs a manager, the data plane reads that manager's state instead. The
+ * receiver still keeps all objects that it was sent. This costs memory, but the leader then needs
+ * to send only the differences in the next session.
+ *
+ * <p>This class is not thread-safe, and the node calls it on its {@code -watch} loop.
  */
 public final class NetworkStateReceiver {
   static final Comparator<StoreObject> TASKS_LAST = Comparator.comparing(Task.class::isInstance);

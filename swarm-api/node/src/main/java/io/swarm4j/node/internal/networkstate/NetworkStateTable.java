@@ -104,8 +104,8 @@ final class NetworkStateTable {
     }
 
     /**
-     * Returns whether this update changes the set of worker nodes that receive a service, by
-     * changing the keys (topics) under which the service is published.
+     * Returns whether this update changes which worker nodes receive a service. Nodes receive
+     * objects by subscribing to topics, so this is the case if the service's topics have changed.
      */
     boolean movesService() {
       return before != null

@@ -44,8 +44,11 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
   static final RecordMarshaller<StoreObject> FORMAT = new RecordMarshaller<>(StoreObject.class);
 
   /**
-   * The version of an object that a worker has, and the version that it should have. Null means
-   * that the worker has, or should have, no such object.
+   * The change of one object in a worker node's copy of the network state.
+   *
+   * @param from the version that the node currently has, or null if the node does not have the
+   *     object
+   * @param to the version that the node should have, or null if the node should not have the object
    */
   record Step(@Nullable Encoded from, @Nullable Encoded to) {
     boolean changes() {
@@ -118,8 +121,9 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
     }
     int level = bases.isEmpty() ? Deflater.BEST_SPEED : Deflater.DEFAULT_COMPRESSION;
     byte[] dictionary = dictionary(bases.stream().map(Encoded::bytes).toList());
-    // A batch with encryption keys is not compressed, because the compressed size would reveal how
-    // much a key has in common with the object names in the same batch.
+    // Disables compression if the batch contains encryption keys. Text that occurs twice compresses
+    // better, so the compressed size would reveal how much of a key matches the object names in the
+    // same batch.
     return new ObjectBatch(
         steps.size(),
         pack(puts, hasKeys ? Deflater.NO_COMPRESSION : level, dictionary),
@@ -151,9 +155,11 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, 
   }
 
   /**
-   * Decompresses and decodes the {@link #puts} of a batch.
+   * Decompresses and decodes the new and changed objects of a batch.
    *
-   * @param bases the worker's encodings of the objects that are listed in {@link #bases}
+   * @param puts the compressed objects from {@link #puts}
+   * @param bases the previous encodings of the objects that {@link #bases} lists, which together
+   *     form the compression dictionary
    * @param reader receives each decoded object together with its encoding
    */
   static void unpack(Payload puts, List<Payload> bases, BiConsumer<StoreObject, byte[]> reader) {

@@ -47,11 +47,11 @@ public final class AutolockReconciler {
   private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
   /**
-   * Creates a reconciler that does nothing until the manager has caught up.
+   * Creates a reconciler that does nothing until the manager has caught up with the Raft log.
    *
    * @param barrier returns a stage that completes once this manager has every entry that was
    *     committed before the call
-   * @param changed is called after the encryption of the files has changed
+   * @param changed is called after the encryption of the manager's key files has changed
    */
   public AutolockReconciler(
       Manager manager, Disk disk, Supplier<CompletionStage<Void>> barrier, Runnable changed) {

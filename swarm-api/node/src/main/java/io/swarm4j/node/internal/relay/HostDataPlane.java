@@ -120,9 +120,11 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /**
-   * Creates the data plane of a node that other machines can reach. Returns null if the node has a
-   * loopback address, because its swarm then has only one machine. Also returns null if the machine
-   * cannot be identified or the relay cannot start.
+   * Creates the data plane of a node that other machines can reach.
+   *
+   * <p>Returns null if the node has a loopback address, because all nodes of its swarm are then on
+   * one machine. Also returns null if this machine cannot be identified, or if the relay for
+   * traffic between machines cannot start.
    *
    * @param state the node's view of the swarm's state
    * @param managers returns the network of the manager in this process, or null if there is no

@@ -61,13 +61,13 @@ public final class EarlyCalls {
   }
 
   /**
-   * Resumes all waiting calls, unless this manager is elected but still not ready to lead. This
-   * method must be called on the manager's loop.
+   * Resumes all waiting calls, unless this manager has won the election but is still not ready to
+   * lead. This method must be called on the manager's loop.
    *
-   * <p>The calls are queued behind the other work that the leadership change has triggered. A
-   * waiting call may be a request that this manager forwarded to itself and now runs locally. The
-   * local run must come first, so that the forwarded call finds the request completed and changes
-   * nothing.
+   * <p>The calls resume only after the other work that the leadership change has queued on the
+   * loop. The order matters if this manager has forwarded a request to itself, because it now also
+   * runs that request locally. The local run must come first. The forwarded copy then finds the
+   * request completed, and changes nothing.
    */
   public void poll() {
     if (!waiting.isEmpty() && (manager.isLeading() || !elected.getAsBoolean())) {

@@ -33,8 +33,9 @@ public final class Datagrams {
   private static final Map<String, Answer> ANSWERS = new ConcurrentHashMap<>();
 
   /**
-   * For each UDP socket, a map from the address to which datagrams were really sent to the
-   * destination that the program specified.
+   * The original destinations of redirected datagrams, for each UDP socket. The key of the inner
+   * map is the address to which the datagrams were actually sent. The value is the destination that
+   * the program asked for.
    */
   private static final Map<Object, Map<InetSocketAddress, Destination>> MEANT = new WeakHashMap<>();
 
