@@ -20,11 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(120)
 class SettingWarningsTest {
-  private static final String DB =
-      """
-      {"Name": "db", "%s": {"Order": "%s"}, "TaskTemplate": {"ContainerSpec": {"Image": "app",
-       "Mounts": [{"Type": "volume", "Source": "%s", "Target": "/data", "ReadOnly": %s}]}}}""";
-
   @ParameterizedTest
   @CsvSource({
     "UpdateConfig, start-first, data, false, true",
@@ -38,7 +33,16 @@ class SettingWarningsTest {
     try (Swarm swarm = start("");
         EngineApi api = EngineApi.of(swarm, "m1").openTcp(TenantFixture.ANY_PORT).start()) {
       Requests requests = new Requests(api.hosts().get(0));
-      String json = String.format(Locale.ROOT, DB, policy, order, volume, readOnly);
+      String json =
+          String.format(
+              Locale.ROOT,
+              """
+      {"Name": "db", "%s": {"Order": "%s"}, "TaskTemplate": {"ContainerSpec": {"Image": "app",
+       "Mounts": [{"Type": "volume", "Source": "%s", "Target": "/data", "ReadOnly": %s}]}}}""",
+              policy,
+              order,
+              volume,
+              readOnly);
       String created = requests.send("POST", "/services/create", json).json().toString();
       assertThat(swarm.services().await("db", TenantFixture.LIMIT, Duration.ZERO).isConverged())
           .isTrue();
