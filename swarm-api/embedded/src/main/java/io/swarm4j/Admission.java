@@ -120,10 +120,10 @@ public interface Admission {
 
     /**
      * Returns the state of the whole swarm, with all scopes, as it would be after the request. If
-     * something that the hook reads from it changes before the request commits, the hook is called
-     * again.
+     * any data that the hook reads from this state changes before the request commits, the hook is
+     * called again.
      *
-     * @return an immutable view
+     * @return an immutable view of the state
      */
     View state();
 

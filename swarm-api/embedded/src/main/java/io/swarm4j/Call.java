@@ -19,9 +19,10 @@ public interface Call extends Lease {
 
   /**
    * Returns the number of the run, which stays the same if the run is repeated on another member.
-   * Use {@link #key} as an idempotency key, because a number can recur.
+   * Different runs can have the same number, for example after a backup was restored, so use {@link
+   * #key} if you need an idempotency key.
    *
-   * @return a positive number
+   * @return the run number, which is positive
    */
   int run();
 

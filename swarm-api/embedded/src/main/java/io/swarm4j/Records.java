@@ -170,9 +170,10 @@ public interface Records<T> {
   /**
    * Reports every existing record of this kind to a listener, and then reports each change.
    *
-   * <p>The first reports contain every write that was confirmed before this call. The call waits up
-   * to two seconds for this manager to catch up; if that takes longer, the reports begin later.
-   * Anything that the listener throws is logged, and the watch continues.
+   * <p>The initial reports reflect every write that was confirmed before this call. To ensure that,
+   * this method waits up to two seconds for the local manager to catch up with the leader. If
+   * catching up takes longer, the method returns and the reports begin later. If the listener
+   * throws an exception or error, it is logged and the watch continues.
    *
    * <p>A listener that has fallen too far behind receives the difference to the current state
    * instead of every change, so a map that the listener maintains always becomes correct again. A

@@ -8,22 +8,25 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a spec would do to the swarm. The engine applies it to a copy of the current state, in
- * virtual time, with nodes that obey at once.
+ * A prediction of what applying a service spec would do, as {@link Services#plan} returns it. The
+ * swarm simulates the change on a copy of the current state, in virtual time, and assumes that
+ * nodes respond immediately.
  *
- * <p>Times include delays and monitoring times; programs start and end at once, and none fails. If
- * the state changes before the plan is applied, tasks may run on other nodes. The plan is applied
- * only if the service itself has not changed.
+ * <p>The predicted times include the delays and monitoring periods of the update policy. The
+ * simulation assumes that programs start and stop instantly and never fail. If the swarm changes
+ * before the plan is applied, tasks may run on other nodes than predicted. {@link
+ * Services#apply(ServicePlan)} applies the plan only if the service itself has not changed.
  *
- * @param kind whether the service is new, changed or unchanged
- * @param version version of the service when the plan was made; 0 for a new service
- * @param spec what would be stored, with the digest of its image where that is known
- * @param changes the fields that differ from the current spec; empty for a new service
- * @param steps the starts and ends of tasks, in order of time
- * @param fewestRunning the smallest number of tasks that run meanwhile
- * @param outcome how it ends
- * @param remark message of the update, such as why it waits, and a warning if two tasks would write
- *     to one local volume; may be empty
+ * @param kind whether the service would be created, updated or left unchanged
+ * @param version the version that the service had when the plan was created, or 0 for a new service
+ * @param spec the spec that would be stored, including the digest of its image if that is known
+ * @param changes the fields that differ from the current spec, or an empty list for a new service
+ * @param steps the starts and stops of tasks, in chronological order
+ * @param fewestRunning the lowest number of tasks that would be running at any time during the
+ *     change
+ * @param outcome the predicted outcome of the change
+ * @param remark the status message of the update, such as why it would wait, or an empty string. It
+ *     includes a warning if two tasks would write to the same local volume
  */
 public record ServicePlan(
     Kind kind,

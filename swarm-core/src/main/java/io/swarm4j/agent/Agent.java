@@ -45,7 +45,10 @@ import org.slf4j.LoggerFactory;
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
-  /** A container that cannot be removed holds up other tasks for at most this long. */
+  /**
+   * The maximum time for which new tasks with local volumes wait for the removal of an old
+   * container that may still write to a volume.
+   */
   private static final Duration MAX_WAIT_FOR_WRITER = Duration.ofMinutes(1);
 
   private final NodeId node;
@@ -66,14 +69,18 @@ public final class Agent implements AutoCloseable {
   private NodeDescription described = NodeDescription.UNKNOWN;
   private volatile boolean expelled;
 
-  /** The number of running tasks that the leader does not know, and that are being removed. */
+  /**
+   * The number of containers that are being removed because the leader does not know their tasks,
+   * and that may still write to a local volume. New tasks with local volumes wait until this number
+   * is zero.
+   */
   private int unknownWriters;
 
   /**
-   * Makes an agent; {@link #start()} lets it begin.
+   * Creates an agent, which does nothing until {@link #start()} is called.
    *
-   * @param address address of the node under which its tasks and published ports are reached
-   * @param names how tasks find services by name
+   * @param address the node's address, at which its tasks and published ports are reached
+   * @param names the resolver with which tasks look up services by name
    */
   public Agent(
       NodeId node,
@@ -399,9 +406,12 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Starts no task with a local volume until a container is gone. After a restore, or after this
-   * machine has joined again, the leader does not know the task that still writes to a volume here,
-   * so it cannot make the next task of that slot wait.
+   * Delays the start of all tasks with local volumes until an old container has been removed, or
+   * until {@link #MAX_WAIT_FOR_WRITER} has passed.
+   *
+   * <p>After a backup was restored or this machine has rejoined the swarm, the leader may not know
+   * a task that still writes to a volume on this node. The leader then cannot make that task's
+   * replacement wait, so the agent does.
    */
   private void holdBackWritersUntil(CompletionStage<?> removed) {
     unknownWriters++;

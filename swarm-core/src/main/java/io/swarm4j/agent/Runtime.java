@@ -74,8 +74,10 @@ public interface Runtime extends AutoCloseable {
 
   /**
    * Lists the named local volumes of all scopes on this node. The swarm uses the list to find the
-   * data of a machine that has joined again under a new node id. It is requested before the node
-   * registers, and about once a minute afterwards. By default it has the {@link #volumes()} of the
+   * data of a machine that has rejoined under a new node id.
+   *
+   * <p>The agent calls this method before the node registers, and about once a minute afterwards.
+   * The default implementation reports the volumes from {@link #volumes()} as belonging to the
    * default scope.
    *
    * @since 0.5.0
@@ -88,9 +90,12 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Returns the uses of the images that this runtime has pulled and may remove. The leader answers
-   * through {@link #releaseImages}. Called several times a minute, so it must be cheap. By default
-   * there are none.
+   * Returns the scopes and references under which tasks have used the images that this runtime has
+   * pulled and may remove. The agent sends the list to the leader, and passes the leader's response
+   * to {@link #releaseImages}.
+   *
+   * <p>This method is called several times a minute, so it must be cheap. The default
+   * implementation returns an empty list.
    *
    * @since 0.5.0
    */
@@ -99,21 +104,22 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Receives the leader's answer to {@link #imageUses}. Any use that is in neither set is still
-   * needed, for a task or for a spec that a rollback can reach. Must not block.
+   * Notifies the runtime which entries of {@link #imageUses} the swarm no longer needs, so that it
+   * can remove their images. An entry that is in neither set is still needed, either by a task or
+   * by a spec to which a service can be rolled back. This method must not block.
    *
-   * @param unneeded the uses that no spec of their scope names any more
-   * @param abandoned the uses whose scope has been removed
+   * @param unneeded the entries whose image no longer appears in any service spec of their scope
+   * @param abandoned the entries whose scope has been removed
    * @since 0.5.0
    */
   default void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {}
 
   /**
-   * Deletes a named volume with its data; completes normally if there is none. After a failure it
-   * is called again.
+   * Deletes a named volume and its data. The returned stage also completes normally if the volume
+   * does not exist. If the stage fails, the agent calls this method again.
    *
-   * @param scope null for the default scope
-   * @param name empty for all volumes of a named scope
+   * @param scope the volume's scope, or null for the default scope
+   * @param name the volume's name, or an empty string for all volumes of a named scope
    */
   default CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return scope == null ? volumes().remove(name) : CompletableFuture.completedFuture(false);

@@ -13,20 +13,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a runtime needs to know of a task; templates are filled in.
+ * Everything that a {@link Runtime} needs to know in order to run a task. All templates have
+ * already been expanded.
  *
- * @param task the task
- * @param service the spec that it runs, with templates filled in, too
- * @param name name as users see it, such as {@code web.4}
- * @param env environment with templates filled in
- * @param hostname host name inside the task
- * @param files secrets and configs that it may read
- * @param names looks up services by name
- * @param nodeAddress address of the node it runs on
- * @param scope identity of the task's scope; null for the default scope. Unlike the name, no later
- *     scope has it, so a runtime keeps volumes under it
- * @param checksImage whether the task may run an image that the node has pulled only if its own
- *     scope has pulled that image, too, or if the image is public
+ * @param task the task to run
+ * @param service the service spec that the task runs
+ * @param name the task's display name, such as {@code web.4}
+ * @param env the task's environment variables
+ * @param hostname the hostname inside the task
+ * @param files the secrets and configs that the task may read
+ * @param names the resolver with which the task looks up services by name
+ * @param nodeAddress the address of the task's node
+ * @param scope the id of the task's scope, or null for the default scope. Unlike a scope's name,
+ *     the id is never reused, so a runtime should store volumes under the id
+ * @param checksImage whether the runtime must check the task's access to its image. If true, the
+ *     task may run a private image that the node has pulled only if the task's own scope has also
+ *     pulled that image
  */
 public record TaskContext(
     Task task,

@@ -477,7 +477,11 @@ final class TaskRun {
         && assignment.service().task().container().mounts().stream().anyMatch(Mount::isLocalData);
   }
 
-  /** Checks whether the task may be writing to a volume. The mounts of a found task are unknown. */
+  /**
+   * Checks whether the task may currently be writing to a local volume. A running task that the
+   * agent found after a restart is assumed to do so, because its mounts are unknown until the
+   * leader assigns it.
+   */
   boolean mayWriteLocalData() {
     return !isOver()
         && status.state().isAfter(TaskState.READY)

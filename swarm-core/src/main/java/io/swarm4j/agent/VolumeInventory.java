@@ -13,17 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the list of a node's volumes current, and knows whether the leader has received it. For use
- * on the agent's loop only.
+ * Periodically lists the volumes on a node, and tracks whether the leader has received the latest
+ * list. This class is confined to the agent's loop.
  */
 final class VolumeInventory {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeInventory.class);
   private static final Duration REFRESH = Duration.ofMinutes(1);
 
-  /** A volume plugin that hangs must not keep the node out of the swarm. */
+  /**
+   * How long the agent waits for the first list of volumes before it registers without one. This
+   * prevents a hanging volume plugin from keeping the node out of the swarm.
+   */
   private static final Duration FIRST_LIST_LIMIT = Duration.ofSeconds(5);
 
-  /** Keeps the message far below the limit of the transport. */
+  /**
+   * The maximum number of volumes that are reported to the leader. This keeps the report far below
+   * the transport's limit on the message size.
+   */
   private static final int MAX_VOLUMES = 10_000;
 
   private final Runtime runtime;
@@ -41,7 +47,8 @@ final class VolumeInventory {
   }
 
   /**
-   * Lists the volumes for the first time, and runs {@code next} once, when that is over or late.
+   * Lists the node's volumes for the first time. Runs {@code next} exactly once, when the listing
+   * has finished or {@link #FIRST_LIST_LIMIT} has passed.
    */
   void begin(Runnable next) {
     CompletableFuture<Boolean> listed = list();
@@ -85,7 +92,10 @@ final class VolumeInventory {
     return true;
   }
 
-  /** Returns the list for a registration, or null if there is none yet. */
+  /**
+   * Returns the volumes to report when the node registers with the leader, or null if they have not
+   * been listed yet.
+   */
   @Nullable List<Volumes.Held> forRegistration() {
     sent = latest;
     confirmed = latest;
@@ -93,9 +103,11 @@ final class VolumeInventory {
   }
 
   /**
-   * Returns the list for a heartbeat, or null if the leader has it already.
+   * Returns the volumes to report in the next heartbeat, or null if the leader already has the
+   * latest list. Also starts a new listing if one is due.
    *
-   * @param outdated whether a volume was just deleted, so that the list is read again at once
+   * @param outdated whether a volume was just deleted, in which case a new listing starts
+   *     immediately
    */
   @Nullable List<Volumes.Held> forHeartbeat(boolean outdated) {
     boolean due = listedAt.until(MonotonicTime.now(loop)).compareTo(REFRESH) >= 0;
@@ -106,7 +118,10 @@ final class VolumeInventory {
     return Objects.equals(latest, confirmed) ? null : latest;
   }
 
-  /** Notes that the leader has answered a heartbeat. */
+  /**
+   * Records that the leader has acknowledged a heartbeat, and has therefore received the list of
+   * volumes that was sent last.
+   */
   void confirm() {
     confirmed = sent;
   }

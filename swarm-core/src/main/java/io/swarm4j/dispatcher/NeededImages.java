@@ -17,14 +17,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells nodes which of their pulled images the swarm still needs. An image is needed while the
- * current spec of a service names it, or a spec in its history, which holds the specs of all its
- * tasks and those that a rollback can reach. For use on the manager's loop only.
+ * Determines which of the images that nodes have pulled are still needed. An image is needed while
+ * it appears in the current spec of a service or in the service's spec history. That history
+ * contains the specs of all tasks of the service, and the specs to which it can be rolled back.
+ *
+ * <p>This class is confined to the manager's loop.
  */
 final class NeededImages {
   /**
-   * Thousands of nodes ask, so the names are collected at most this often. That is far less than
-   * the time for which a node keeps an unneeded image in any case.
+   * How long the set of needed images is cached, because thousands of nodes may request it. The
+   * cache can be out of date by this time, which is far less than the time for which a node
+   * normally keeps an unneeded image.
    */
   private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
@@ -38,7 +41,10 @@ final class NeededImages {
     this.collectedAt = MonotonicTime.now(loop);
   }
 
-  /** Returns the uses of existing scopes that no spec names. */
+  /**
+   * Returns the entries of {@code uses} whose scope still exists, but has no current or historical
+   * service spec with that image.
+   */
   List<ImageUse> unneeded(View view, List<ImageUse> uses) {
     if (collectedAt.until(MonotonicTime.now(loop)).compareTo(MAX_AGE) > 0) {
       collectedAt = MonotonicTime.now(loop);
@@ -50,7 +56,7 @@ final class NeededImages {
         .toList();
   }
 
-  /** Returns the uses whose scope no longer exists. */
+  /** Returns the entries of {@code uses} whose scope has been removed. */
   static List<ImageUse> abandoned(View view, List<ImageUse> uses) {
     return uses.stream().filter(use -> isAbandoned(view, use)).toList();
   }

@@ -96,8 +96,9 @@ public record MovePolicy(
      */
     PREFERS,
     /**
-     * The task runs on that node or waits. {@link ScopePolicy#awaitsRemovedNodes} decides whether
-     * it keeps waiting when the operator removes the node.
+     * The task waits until the node that has its volume can run it. {@link
+     * ScopePolicy#awaitsRemovedNodes} decides whether the task keeps waiting after the operator has
+     * removed that node from the swarm.
      */
     REQUIRES
   }

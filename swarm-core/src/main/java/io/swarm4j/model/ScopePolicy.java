@@ -5,26 +5,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator allows the services of scopes. A part that is empty is inherited: that of a
- * {@link Scope} from the {@linkplain ClusterSpec#scopePolicy swarm's}, and that from the defaults.
- * The restricted profile applies all parts but {@code localData}, when a spec is stored.
+ * The operator's rules for the services of tenants, such as the ports and images that they may use.
+ *
+ * <p>An empty or null component is inherited. The policy of a {@link Scope} inherits from the
+ * {@linkplain ClusterSpec#scopePolicy() swarm's policy}, which inherits from the built-in defaults.
+ * The restricted admission profile enforces {@code ports}, {@code images}, {@code nodes} and {@code
+ * constraints} when a spec is stored. See {@code docs/admission.md} in the manual.
  *
  * @param ports the ports that a service may choose to publish, each a number or a range such as
  *     {@code 8000-8999}
- * @param images the images that may run: a repository such as {@code nginx}, one with a tag or
- *     digest, or all below a registry or path, as in {@code registry.example.com/*}; {@code *} for
- *     any
- * @param nodes constraints that are added to each service
- * @param constraints the keys that a service's own constraints may have, such as {@code
- *     node.labels.zone}; a {@code *} at the end stands for any text
- * @param localData for services that do not have the label {@code swarm4j.moves.local-data}
- * @param awaitsRemovedNodes whether a task that requires its data keeps waiting after the operator
- *     has removed the node with that data, until the volume is released; null inherits the value.
- *     The default is true for scopes that were created with version 0.5.0 or later. The swarm's own
- *     value also applies to the default scope
- * @param checksImages whether managers ask registries on behalf of the scope, and whether its tasks
- *     need a successful pull of their own before they may run an image that a node has pulled for
- *     others; null inherits the value. The default is true for scopes that were created with
+ * @param images the patterns for the images that may run. A pattern is a repository such as {@code
+ *     nginx}, a repository with a tag or digest, a prefix such as {@code registry.example.com/*},
+ *     or a single asterisk for any image
+ * @param nodes the placement constraints that are added to every service
+ * @param constraints the keys that a service may use in its own constraints, such as {@code
+ *     node.labels.zone}. A trailing asterisk matches any suffix
+ * @param localData the default for services that do not set the label {@code
+ *     swarm4j.moves.local-data}, or null to inherit it
+ * @param awaitsRemovedNodes whether a task that requires its local data keeps waiting after the
+ *     operator has removed the node with that data, or null to inherit the setting. Releasing the
+ *     volume ends the wait. The default is true for scopes that were created with version 0.5.0 or
+ *     later. The value in the swarm's policy also applies to the default scope
+ * @param checksImages whether the scope's access to images is checked with their registries, or
+ *     null to inherit the setting. If true, managers contact registries on behalf of the scope. The
+ *     scope's tasks may then run a private image that a node has pulled for another scope only
+ *     after their own pull has succeeded. The default is true for scopes that were created with
  *     version 0.5.0 or later
  */
 public record ScopePolicy(
@@ -50,6 +55,10 @@ public record ScopePolicy(
    *     node.labels.zone}
    * @param localData the default for services that do not set the label {@code
    *     swarm4j.moves.local-data}, or null to inherit it
+   * @param awaitsRemovedNodes whether a task that requires its local data keeps waiting after the
+   *     node with that data was removed, or null to inherit the setting
+   * @param checksImages whether the scope's access to images is checked with their registries, or
+   *     null to inherit the setting
    * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
    */
   public ScopePolicy {
@@ -81,7 +90,20 @@ public record ScopePolicy(
     check.orThrow();
   }
 
-  /** Creates a policy that inherits {@code awaitsRemovedNodes} and {@code checksImages}. */
+  /**
+   * Creates and validates a policy that inherits the settings {@code awaitsRemovedNodes} and {@code
+   * checksImages}.
+   *
+   * @param ports the ports that a service may choose to publish, each a number or a range such as
+   *     {@code 8000-8999}
+   * @param images the patterns for the images that may run
+   * @param nodes the placement constraints that are added to every service
+   * @param constraints the keys that a service may use in its own constraints, such as {@code
+   *     node.labels.zone}
+   * @param localData the default for services that do not set the label {@code
+   *     swarm4j.moves.local-data}, or null to inherit it
+   * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
+   */
   public ScopePolicy(
       List<String> ports,
       List<String> images,
@@ -177,9 +199,12 @@ public record ScopePolicy(
   }
 
   /**
-   * Returns a copy that says whether tasks wait for the data on a removed node.
+   * Returns a copy of this policy that sets whether a task that requires its local data keeps
+   * waiting after the operator has removed the node with that data.
    *
-   * @param awaits null to inherit the value
+   * @param awaits true to keep waiting, false to start the task on another node without its data,
+   *     or null to inherit the setting
+   * @return the modified copy
    * @since 0.5.0
    */
   public ScopePolicy withAwaitsRemovedNodes(@Nullable Boolean awaits) {
@@ -187,9 +212,11 @@ public record ScopePolicy(
   }
 
   /**
-   * Returns a copy that says whether the scope's images are checked with their registries.
+   * Returns a copy of this policy that sets whether the scope's access to images is checked with
+   * their registries. See {@link #checksImages()} for the effects.
    *
-   * @param checks null to inherit the value
+   * @param checks true to check the access, false not to check it, or null to inherit the setting
+   * @return the modified copy
    * @since 0.5.0
    */
   public ScopePolicy withChecksImages(@Nullable Boolean checks) {

@@ -4,18 +4,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named local volume on its home node. The swarm records it when it first places a task that
- * mounts it, and keeps it until it is released. As in Docker, volumes of the same name on different
- * nodes are different volumes.
+ * A named local volume, whose data is on one node, called its home.
  *
- * @param id its identity
- * @param meta version and times
- * @param name its name, with placeholders filled in
- * @param home the node that has its data; it may have been removed since
- * @param hostname host name of that node
- * @param claims the slots whose data it holds; empty if all have moved to other nodes
- * @param awaited whether a recovery has removed its home from the swarm. That machine is expected
- *     to join again, so tasks that require the data wait for it
+ * <p>The swarm records a volume when it first schedules a task that mounts it, and keeps the record
+ * until a user releases the volume. As in Docker, volumes with the same name on different nodes are
+ * different volumes. See {@code docs/volumes.md} in the manual.
+ *
+ * @param id the id of the volume
+ * @param meta the version, timestamps and scope of this object
+ * @param name the name of the volume, with any placeholders expanded
+ * @param home the id of the node that has the data. That node may have been removed since
+ * @param hostname the host name of the home node
+ * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
+ *     to other nodes
+ * @param awaited whether the home node was removed from the swarm by a restore or a forced new
+ *     cluster. The machine is then expected to rejoin, so tasks that require the data wait for it
  */
 @SinceLevel(3)
 public record Volume(
@@ -39,29 +42,43 @@ public record Volume(
    * @param hostname the host name of the home node
    * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
    *     to other nodes
+   * @param awaited whether the home node was removed by a restore or a forced new cluster, and is
+   *     expected to rejoin
    */
   public Volume {
     meta = Copies.or(meta, Meta.NEW);
     claims = Copies.list(claims);
   }
 
-  /** Creates a volume whose home was not removed by a recovery. */
+  /**
+   * Creates a volume whose node is not waiting to rejoin the swarm after a recovery, so that {@link
+   * #awaited()} is false.
+   *
+   * @param id the id of the volume
+   * @param meta the version, timestamps and scope of this object
+   * @param name the name of the volume, with any placeholders expanded
+   * @param home the id of the node that has the data
+   * @param hostname the host name of the home node
+   * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
+   *     to other nodes
+   */
   public Volume(
       VolumeId id, Meta meta, String name, NodeId home, String hostname, List<Claim> claims) {
     this(id, meta, name, home, hostname, claims, false);
   }
 
   /**
-   * Says that a slot has its data in a volume. It names the service, so it also holds for a service
-   * that is removed and created again.
+   * Records that a volume holds the data of one slot of a service. A claim refers to the service by
+   * name, so it remains valid if the service is removed and created again.
    *
-   * @param service name of the service
-   * @param slot the slot
-   * @param source name of the volume as the slot's tasks ask for it: placeholders for the node are
-   *     not filled in
-   * @param movedBy the task that started here although the slot's data was on another node; null if
-   *     there was none
-   * @param formerHome host name of that other node; empty if there was none
+   * @param service the name of the service
+   * @param slot the slot whose data the volume holds
+   * @param source the volume name that the slot's tasks request, in which placeholders for the node
+   *     are not expanded
+   * @param movedBy the task that started on this volume's node although the slot's data was on
+   *     another node, or null if that did not happen
+   * @param formerHome the host name of the node that had the slot's data before, or an empty string
+   *     if the slot did not move
    */
   public record Claim(
       String service, SlotKey slot, String source, @Nullable TaskId movedBy, String formerHome) {

@@ -9,9 +9,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Counts restarts with their times, in bounded space. Beyond its capacity it merges the two entries
- * that are closest in time under the older time. The total stays exact, and the count within a
- * window can only come out too low, so a task never gets fewer attempts than its policy allows.
+ * Records the times of a slot's restarts in a bounded amount of memory.
+ *
+ * <p>Each entry is a time and a number of restarts. When the capacity is exceeded, the two entries
+ * that are closest in time are merged, and the merged entry keeps the older time. The total
+ * therefore stays exact, and the count for a recent time window can only be too low. A task thus
+ * never gets fewer attempts than its restart policy allows.
  */
 final class Attempts {
   private record Entry(Instant at, long count) {}
@@ -23,7 +26,7 @@ final class Attempts {
     this.capacity = capacity;
   }
 
-  /** Adds restarts at a time. */
+  /** Records {@code count} restarts at the given time. */
   void add(Instant at, long count) {
     int index = entries.size();
     while (index > 0 && entries.get(index - 1).at().isAfter(at)) {
@@ -44,7 +47,9 @@ final class Attempts {
     }
   }
 
-  /** Drops the oldest entries for as long as at least {@code needed} restarts remain. */
+  /**
+   * Drops as many of the oldest entries as possible while keeping at least {@code needed} restarts.
+   */
   void keepNewest(int needed) {
     long total = total();
     while (!entries.isEmpty() && total - entries.get(0).count() >= needed) {
@@ -64,14 +69,17 @@ final class Attempts {
         .sum();
   }
 
-  /** Returns the entries as {@code <epoch milliseconds>*<count>}, separated by blanks. */
+  /**
+   * Serializes the recorded restarts as a space-separated list of entries of the form {@code <epoch
+   * milliseconds>*<count>}.
+   */
   String text() {
     return entries.stream()
         .map(entry -> entry.at().toEpochMilli() + "*" + entry.count())
         .collect(Collectors.joining(" "));
   }
 
-  /** Adds the entries of a {@link #text}. */
+  /** Adds the restarts from a string that {@link #text} has produced. */
   void addAll(String text) {
     for (String entry : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
       String[] parts = entry.split("\\*", 2);

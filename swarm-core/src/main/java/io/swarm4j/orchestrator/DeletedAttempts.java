@@ -15,13 +15,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Stores the restart attempts of a slot whose tasks the {@link TaskReaper} has deleted. A new
- * leader counts the attempts of a slot from its ended tasks. Each of those keeps a container on its
- * node, so only a few can stay, and a reserved record of the default scope stands for the rest. Its
- * value is the spec version, a colon, and the text of the {@link Attempts}.
+ * Stores the restart attempts whose tasks the {@link TaskReaper} has deleted, so that they still
+ * count against the restart policy's limit.
+ *
+ * <p>A new leader counts the attempts of a slot from the slot's terminated tasks. Each of these
+ * tasks keeps a container on its node, so only a few of them can be retained. The other attempts
+ * are stored in an internal record in the default scope. The record's value consists of the spec
+ * version, a colon, and the serialized {@link Attempts}.
  */
 final class DeletedAttempts {
-  /** A leader of a lower feature level would ignore the record, and allow too many attempts. */
+  /**
+   * The first feature level at which the restart attempts of deleted tasks are stored. A leader
+   * that supports only a lower level would ignore the stored attempts, and would allow too many
+   * restarts.
+   */
   private static final int LEVEL = 5;
 
   private static final String KIND = StoredRecord.RESERVED + "attempts";
@@ -33,7 +40,7 @@ final class DeletedAttempts {
     return state.cluster().featureLevel() >= LEVEL;
   }
 
-  /** Counts a task that is about to be deleted. */
+  /** Adds a task that is about to be deleted to the stored restart attempts of its slot. */
   static void add(Transaction tx, Task task, int maxAttempts) {
     Attempts attempts = new Attempts(STORED_ENTRIES);
     attempts.addAll(of(tx, task));
@@ -49,7 +56,10 @@ final class DeletedAttempts {
     tx.put(present == null ? record : record.withMeta(present.meta()));
   }
 
-  /** Returns the text of the deleted attempts with the slot, run and spec version of a task. */
+  /**
+   * Returns the stored restart attempts for the task's slot, job run and spec version, in the
+   * format of {@link Attempts#text}. Returns an empty string if none are stored.
+   */
   static String of(State state, Task task) {
     StoredRecord record = state.record(id(task));
     String value = record == null ? "" : new String(record.value().bytes(), UTF_8);
@@ -57,7 +67,10 @@ final class DeletedAttempts {
     return value.startsWith(prefix) ? value.substring(prefix.length()) : "";
   }
 
-  /** Deletes the record of a deleted task's slot and run, if that has no task left. */
+  /**
+   * Deletes the stored restart attempts for a deleted task's slot and job run, if no other task of
+   * that slot and run remains.
+   */
   static void forgetIfLast(Transaction tx, Task deleted) {
     if (tx.record(id(deleted)) != null
         && tx.tasksIn(deleted.serviceId(), deleted.slot()).stream()
@@ -66,7 +79,10 @@ final class DeletedAttempts {
     }
   }
 
-  /** Deletes the records that no task belongs to, and returns the services that still have some. */
+  /**
+   * Deletes the stored restart attempts of all slots and job runs that no longer have a task.
+   * Returns the services that still have stored attempts.
+   */
   static Set<ServiceId> tidy(Transaction tx) {
     Set<ServiceId> services = new HashSet<>();
     for (StoredRecord record : List.copyOf(tx.records(KIND))) {

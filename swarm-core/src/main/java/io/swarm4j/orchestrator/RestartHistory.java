@@ -70,7 +70,10 @@ final class RestartHistory {
     return restarts.between(at.minus(policy.window()), at);
   }
 
-  /** Adds the restarts whose tasks no longer exist, as {@link DeletedAttempts} has stored them. */
+  /**
+   * Adds the restarts whose tasks have been deleted, given in the serialized form that {@link
+   * DeletedAttempts} stores.
+   */
   void recall(String deletedAttempts) {
     restarts.addAll(deletedAttempts);
   }

@@ -23,21 +23,35 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forgets tasks that are over: those that shall leave no history at once, others when their slot
- * has more than {@code taskHistoryLimit} tasks (or one more than the restart attempts up to a
- * bound, where those are limited), the oldest first. Removed services follow their last task, and
- * do not wait for those of a node that is down: it ends them when it is back, as it does all tasks
- * that it is not told to run.
+ * Deletes finished tasks and removed services from the store.
  *
- * <p>What the state has to tell it keeps: the crashes that count as attempts outlast tasks that had
- * to move, a slot that is not filled again keeps its last task, and a job what it has completed.
- * The tasks of a job are counted for each run.
+ * <p>A task with the desired state {@code REMOVE} is deleted as soon as it has terminated. Other
+ * finished tasks are deleted, oldest first, when their slot has more than {@code taskHistoryLimit}
+ * tasks. For a job, the limit applies to each run.
+ *
+ * <p>If the restart policy limits the attempts, a slot instead keeps one task more than the number
+ * of attempts. That number of tasks is capped, and {@code DeletedAttempts} counts the attempts
+ * whose tasks were deleted because of the cap.
+ *
+ * <p>A removed service is deleted with its last task. Tasks on a node that is down are not awaited
+ * unless they are fenced, because a returning node stops all tasks that are not assigned to it.
+ *
+ * <p>Tasks that later decisions depend on are retained. Failures that count as restart attempts
+ * outlast tasks that were only moved, a slot that is not refilled keeps its last task, and a job
+ * keeps its completed tasks.
  */
 public final class TaskReaper implements Reconciler {
-  /** However many attempts a policy allows, a slot keeps the tasks of this many, or its history. */
+  /**
+   * The maximum number of restart attempts whose terminated tasks a slot keeps, even if the restart
+   * policy allows more attempts. If the swarm's task history limit is higher, that limit is used
+   * instead.
+   */
   private static final int KEPT_ATTEMPTS = 10;
 
-  /** The services that may have {@link DeletedAttempts}; the tasks of others cost no look-up. */
+  /**
+   * The services for which {@link DeletedAttempts} may have stored records. This set avoids a
+   * record lookup when a task of any other service is deleted.
+   */
   private final Set<ServiceId> withDeletedAttempts = new HashSet<>();
 
   private final Set<Slot> dirty = new LinkedHashSet<>();

@@ -435,7 +435,11 @@ public final class Updater implements Reconciler {
                     + staleImages(tx, service))));
   }
 
-  /** Returns a remark on the tasks whose pull has failed, or an empty string if there are none. */
+  /**
+   * Returns a suffix for the status message of a completed update, which says how many tasks run a
+   * possibly outdated image because their pull failed. Returns an empty string if there are no such
+   * tasks.
+   */
   private static String staleImages(Transaction tx, Service service) {
     List<String> notes =
         tx.tasksOf(service.id()).stream()

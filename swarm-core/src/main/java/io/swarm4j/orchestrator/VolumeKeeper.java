@@ -137,7 +137,10 @@ final class VolumeKeeper implements Reconciler {
     }
   }
 
-  /** The machine of a node that is down may have joined again under a new id. */
+  /**
+   * If the node is down, transfers its volumes to a newer node that has the same host name and has
+   * reported those volumes. This handles a machine that has rejoined the swarm under a new node id.
+   */
   private static void adoptFromIfDown(Transaction tx, @Nullable Node node) {
     if (node != null && node.status().state() == Node.NodeState.DOWN) {
       UnrecordedVolumes.adopt(tx, node.hostname());

@@ -17,9 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Programs beside all managers call jobs, write records with owners, watch them and cancel writes.
- * Meanwhile answers get lost, followers lag and install snapshots, managers restart, and one clock
- * is wrong. The faults come in episodes that do not overlap.
+ * A simulator scenario that tests the Java API under faults. Client programs on all managers call
+ * jobs, write records that are owned by other records, watch records, and cancel writes. Meanwhile,
+ * responses get lost, followers lag and install snapshots, managers restart, and one clock is
+ * skewed. The faults are injected in episodes that do not overlap.
  */
 final class CallsStory extends Story {
   private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
@@ -37,12 +38,18 @@ final class CallsStory extends Story {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration BETWEEN_EPISODES = Duration.ofSeconds(15);
 
-  /** Longer than the timeout of a call. */
+  /**
+   * The pause between the last fault and the final job calls. It is longer than the timeout of a
+   * job call, so all earlier calls have ended by then.
+   */
   private static final Duration TO_RECOVER = Duration.ofMinutes(6);
 
   private int numbers;
 
-  /** A plan is played again on a new swarm when it is shrunk. */
+  /**
+   * The client programs of the simulated swarm on which this scenario currently runs. They are
+   * replaced when the simulator replays the scenario on a new swarm to minimize a failure.
+   */
   private @Nullable Run run;
 
   private CallsStory(Plan plan, Chance chance) {
@@ -89,7 +96,10 @@ final class CallsStory extends Story {
     plan.at(at.plusMinutes(1), "check the programs at rest", c -> on(c).finish());
   }
 
-  /** A manager sends requests and receives nothing, while the others continue without it. */
+  /**
+   * Adds an episode in which one manager can send requests but receives no messages, while the
+   * other managers continue without it.
+   */
   private void loseAnswers() {
     String deaf = any(MANAGERS);
     List<String> others = MANAGERS.stream().filter(name -> !name.equals(deaf)).toList();
@@ -98,7 +108,8 @@ final class CallsStory extends Story {
     Duration end = at.plusSeconds(chance.withProbability(0.2) ? 200 : 16 + chance.nextInt(12));
     act(at, deaf, any(List.of(Action.CALL, Action.RUN)));
     plan.during(
-        at.plusNanos(1_000), end, InjectedFault.deafness(deaf)); // The request is on its way.
+        // Starts the fault just after the request has been sent, so that its response is lost.
+        at.plusNanos(1_000), end, InjectedFault.deafness(deaf));
 
     act(at.plusMillis(10), others.get(0), Action.REMOVE_ORDER);
     for (Action action : List.of(Action.CALL, Action.ADD_LINE, Action.WATCH)) {
@@ -129,7 +140,10 @@ final class CallsStory extends Story {
     at = end;
   }
 
-  /** One manager is down, and the two others restart while one of them has a wrong clock. */
+  /**
+   * Adds an episode with a scheduled job, in which one manager is down and the other two restart
+   * while one of them has a skewed clock.
+   */
   private void wrongClock(ServiceSpec job) {
     int down = chance.nextInt(MANAGERS.size());
     String wrong = MANAGERS.get((down + 1) % MANAGERS.size());
@@ -156,7 +170,9 @@ final class CallsStory extends Story {
     burst(at.plusSeconds(30));
     at =
         end.plusSeconds(
-            30); // The swarm believes a clock that was set back only after some heartbeats.
+            // Waits, because the swarm accepts a clock that was set back only after several
+            // heartbeats.
+            30);
     plan.at(at, "remove the schedule", c -> Users.remove(c, SimulatedCallers.SCHEDULED_JOB));
   }
 
@@ -207,7 +223,10 @@ final class CallsStory extends Story {
     return run;
   }
 
-  /** Starts and ends the programs of one swarm with their managers. */
+  /**
+   * Runs the client programs in one simulated swarm. It starts a program when a manager starts, and
+   * closes the program when that manager stops.
+   */
   private static final class Run {
     private final SimulatedCluster cluster;
     private final @Nullable SimulatedCallers callers;

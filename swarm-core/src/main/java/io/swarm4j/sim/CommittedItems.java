@@ -81,7 +81,10 @@ final class CommittedItems {
     }
   }
 
-  /** Makes the next {@link #compact} forget all items. */
+  /**
+   * Makes {@link #compact} take a snapshot and discard all log items at its next opportunity,
+   * regardless of the snapshot interval.
+   */
   void forgetAllSoon() {
     forgetsAll = true;
   }

@@ -523,12 +523,21 @@ public final class SimulatedCluster implements AutoCloseable {
     consensus.depose();
   }
 
-  /** Makes every manager that lacks the next commit catch up from a snapshot. */
+  /**
+   * Compacts the replicated log at the next commit, so that every manager that misses this commit
+   * has to catch up from a snapshot.
+   */
   void snapshotAtNextCommit() {
     consensus.snapshotAtNextCommit();
   }
 
-  /** Lets a manager's disk take so long for each write, and take none at all if it is full. */
+  /**
+   * Sets the behavior of a manager's disk. Has no effect on a worker.
+   *
+   * @param delay the time that each write takes, which is zero by default
+   * @param full whether the disk rejects all writes
+   * @throws NotFoundException if there is no such machine
+   */
   public void disk(String name, Duration delay, boolean full) {
     if (isManager(name)) {
       note("disk of " + name + ": " + delay + (full ? ", full" : ""));

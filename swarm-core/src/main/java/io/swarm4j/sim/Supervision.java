@@ -228,7 +228,10 @@ final class Supervision {
     }
   }
 
-  /** Passes each further revision to a story's own checker once, with the true time. */
+  /**
+   * Registers an additional checker, which receives each subsequent commit exactly once. The
+   * commit's timestamp is the simulator's true time, unaffected by any clock skew.
+   */
   void onCommit(Consumer<Commit> checker) {
     checkers.add(checker);
   }

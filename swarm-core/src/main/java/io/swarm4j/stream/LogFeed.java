@@ -26,12 +26,16 @@ final class LogFeed {
   static final int MIN_CREDIT = 4 * 1024;
 
   /**
-   * The heap of an open log without any line. The task may run on the manager's own node, where the
-   * log has a thread and a connection to the engine.
+   * The estimated heap usage of an open task log without any buffered lines, in bytes. The estimate
+   * allows for a task on the manager's own node, whose log needs a thread and a connection to the
+   * container engine.
    */
   private static final int OPEN_BYTES = 32 * 1024;
 
-  /** The heap of a line beside its text: the record, its time and the header of its array. */
+  /**
+   * The heap overhead of a log line in addition to its text, in bytes. It covers the line object,
+   * its timestamp and the header of its byte array.
+   */
   private static final int LINE_BYTES = 80;
 
   private static final NodeStreams.Stream NONE = part -> {};
@@ -93,7 +97,10 @@ final class LogFeed {
     }
   }
 
-  /** Counts a waiting line twice, because the sender, which may be in this JVM, queues as much. */
+  /**
+   * Returns the estimated heap usage of a buffered log line. The line is counted twice, because the
+   * sending node buffers the same amount and may run in this JVM.
+   */
   private static long heapOf(LogLine line) {
     return 2L * (LINE_BYTES + line.bytes().length);
   }

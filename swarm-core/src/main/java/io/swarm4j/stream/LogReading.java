@@ -63,7 +63,10 @@ final class LogReading implements LogSubscription, HeapUse {
    */
   static final Duration FIRST_WORD = Duration.ofSeconds(2);
 
-  /** The credit that the logs which exist at the start of a reading share. */
+  /**
+   * The total flow-control window, in bytes, that is divided among the logs of the tasks that exist
+   * when the subscription starts.
+   */
   private static final int SHARED_CREDIT = 1 << 20;
 
   private final Loop loop;

@@ -61,10 +61,16 @@ final class DataPathProbes {
 
   private static final Duration REPEAT = Duration.ofMillis(250);
 
-  /** How long full-size packets may stay unanswered before the path counts as narrow. */
+  /**
+   * How long probes of the full packet size may remain unanswered before the MTU of the path to a
+   * node is considered too small.
+   */
   private static final Duration FULL_SIZE_LIMIT = Duration.ofSeconds(2);
 
-  /** The sizes that are tried on a narrow path, to name one that works. */
+  /**
+   * The packet sizes to try, in bytes, if full-size probes do not reach a node. The first size that
+   * works is included in the diagnosis.
+   */
   private static final List<Integer> SMALLER_SIZES = List.of(1500, 1450, 1400, 1280);
 
   private static final int IP_AND_UDP_HEADERS = 28;
@@ -261,11 +267,14 @@ final class DataPathProbes {
   }
 
   /**
-   * Checks that the path to each node carries the largest packets that overlays send. Nodes of all
-   * versions answer a padded request. Only padded requests are sent meanwhile, so each answer
-   * proves that one of them has arrived.
+   * Checks that the network path to each other node can carry the largest packets that the overlay
+   * networks send.
    *
-   * @param interfaceMtu the MTU of the host's interface towards the other nodes
+   * <p>The check sends probe requests that are padded to that size, which nodes of all versions
+   * answer. No unpadded requests are sent during the check, so each answer proves that a padded
+   * request has arrived.
+   *
+   * @param interfaceMtu the MTU of the host's network interface that leads to the other nodes
    */
   synchronized CompletionStage<List<Difference>> checkPacketSize(int interfaceMtu) {
     int needed =
@@ -286,7 +295,10 @@ final class DataPathProbes {
         : interfaceMtu;
   }
 
-  /** Tries smaller and smaller packets on the nodes that have not answered yet. */
+  /**
+   * One run of the packet size check. It sends probes of decreasing size to the nodes that have not
+   * answered yet.
+   */
   private final class SizeCheck {
     private final int needed;
     private final List<Difference> found = new ArrayList<>();

@@ -591,12 +591,16 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * Keeps the record of pulled images in a file. The record decides which scopes may run a
-     * private image, and which images may be removed. By default it is kept in memory, so after a
-     * restart all images count as the operator's: every scope may run them, and they are never
+     * Sets the file in which the runtime records which images it has pulled, and for which scopes.
+     * This information decides which scopes may run a private image, and which images may be
      * removed.
      *
-     * @param file a file of this runtime alone, in a directory that exists
+     * <p>By default, the information is kept only in memory. After a restart, the runtime then
+     * treats all images as if the operator had installed them, so every scope may run them and they
+     * are never removed.
+     *
+     * @param file the file, which no other runtime may use. Its directory must exist
+     * @return this builder
      * @since 0.5.0
      */
     public Builder imageRecord(Path file) {
@@ -605,12 +609,14 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * Removes the images that this runtime has pulled, once no task has them and no rollback can
-     * reach them. The images of a removed scope go at once. By default no image is removed.
+     * Enables the removal of unused images that this runtime has pulled. An image is unused if no
+     * task has it and no service can be rolled back to it. Images that only removed scopes have
+     * used are removed immediately. By default, no image is removed.
      *
-     * @param maxAge how long such an image stays
-     * @param diskPercent how full the engine's disk may be before such images go earlier, the
-     *     oldest first; 100 to ignore the disk
+     * @param maxAge how long an unused image is kept
+     * @param diskPercent the usage of the engine's disk, in percent, above which unused images are
+     *     removed early, oldest first. Pass 100 to ignore the disk usage
+     * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if the age is negative, or the percentage is
      *     not between 1 and 100
      * @since 0.5.0
@@ -624,7 +630,10 @@ public final class DockerRuntime implements Runtime {
       return this;
     }
 
-    /** How to log in to registries; by default as the docker command line has stored it. */
+    /**
+     * Sets the source of the node's registry credentials. The default is {@link
+     * RegistryCredentials#STORED}, which uses the credentials that {@code docker login} has stored.
+     */
     public Builder credentials(RegistryCredentials source) {
       credentials = source;
       return this;

@@ -51,7 +51,8 @@ final class EngineImages {
   private final PulledImages pulled;
 
   /**
-   * Tasks share this lock while they prepare their images. The removal of images takes it alone.
+   * Prevents images from being removed while a task looks up or pulls its image. Tasks take the
+   * read lock, and the removal of images takes the write lock.
    */
   private final ReadWriteLock preparing = new ReentrantReadWriteLock();
 
@@ -177,7 +178,8 @@ final class EngineImages {
     try {
       pull(image, tried, progress, cancel);
       String id = sought(image).map(EngineImages::id).orElse(null);
-      // An engine answers the pull of a digest from its cache, without asking the registry.
+      // A successful pull by digest does not prove access to the registry if the engine may already
+      // have had the image. The engine then answers from its cache without contacting the registry.
       boolean mayBeCached = image.contains("@") && (before.isEmpty() || pull.before.contains(id));
       PulledImages.Proof proof =
           mayBeCached && !isGrantedByRegistry(image, tried)
@@ -192,7 +194,11 @@ final class EngineImages {
     }
   }
 
-  /** A reference that the engine cannot even parse has brought no image. */
+  /**
+   * Records the result of a failed or interrupted pull, without granting any scope access to the
+   * image. If the engine rejects the image reference as invalid, the pull is recorded as having
+   * fetched no image. After any other engine error, the pull remains unfinished.
+   */
   private void finishWithoutProof(PulledImages.Pull pull, @Nullable ScopeId scope) {
     String id;
     try {
@@ -200,14 +206,18 @@ final class EngineImages {
     } catch (DockerException refused) {
       if (EngineFailures.isOutage(refused)
           || !String.valueOf(refused.getMessage()).contains("reference")) {
-        return; // the next task tries again
+        return; // The next task that needs an image retries this step.
       }
       id = null;
     }
     pulled.finish(pull, id, PulledImages.Proof.NONE, scope);
   }
 
-  /** Podman has no such request, and needs none, because it always fetches the manifest. */
+  /**
+   * Checks whether the registry grants access to an image with the first of the given credentials,
+   * or anonymously if there are none. Always returns true for Podman, which has no API for this
+   * check. Podman needs no check, because it fetches the manifest from the registry on every pull.
+   */
   private boolean isGrantedByRegistry(String image, List<AuthConfig> tried) {
     Map<String, String> headers =
         tried.isEmpty()
@@ -217,7 +227,10 @@ final class EngineImages {
         || engine.get("/distribution/" + image + "/json", headers).status() == 200;
   }
 
-  /** Returns one field of each entry of a list of the engine, or nothing if the engine refuses. */
+  /**
+   * Requests a JSON array from the engine, and returns the image ids in the given field of its
+   * elements. The result is empty if the request does not succeed.
+   */
   static Optional<Set<String>> ids(EngineConnection engine, String path, String field) {
     EngineConnection.Answer answer = engine.get(path, Map.of());
     Set<String> ids = new HashSet<>();
@@ -238,7 +251,10 @@ final class EngineImages {
     return image.matches("(sha256:)?[0-9a-f]{12,64}") && id(found).contains(image);
   }
 
-  /** Runs the removal of images, unless a task is preparing its image at this moment. */
+  /**
+   * Runs an action that removes images, and makes tasks wait for it before they look up or pull
+   * their images. The action is skipped if a task is currently looking up or pulling its image.
+   */
   void ifIdle(Runnable removal) {
     if (preparing.writeLock().tryLock()) {
       try {

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Deletes volumes from a container engine. The methods block. */
 final class EngineVolumes {
   /**
-   * The name that {@link ContainerMounts} gives the volume of a scope. The labels are not
-   * consulted, because a volume that an operator has restored from a copy lacks them.
+   * Matches the name that {@link ContainerMounts} gives to a tenant's volume, {@code <scope>_<scope
+   * id>_<name>}. Volumes are identified by name instead of by label, because a volume that an
+   * operator has restored from a copy has no labels.
    */
   private static final Pattern SCOPED = Pattern.compile("[a-z0-9-]+_([a-z0-9]{25})_(.+)");
 
@@ -24,7 +25,10 @@ final class EngineVolumes {
 
   private EngineVolumes() {}
 
-  /** Lists the named local volumes, each with its scope and the name that it has in that scope. */
+  /**
+   * Lists the engine's named local volumes. Each result contains the volume's scope and the name by
+   * which the services of that scope mount it.
+   */
   static List<Volumes.Held> held(EngineConnection engine) {
     List<InspectVolumeResponse> found =
         engine.calls().listVolumesCmd().withFilter("driver", List.of("local")).exec().getVolumes();

@@ -22,27 +22,39 @@ import org.slf4j.LoggerFactory;
 /**
  * Removes the images that a node has pulled and that the swarm no longer needs.
  *
- * <p>An image goes when it has not been needed for the maximum age, when the engine's disk is
- * fuller than the limit, or when all scopes that have used it are removed. Nothing is removed by
- * force, and nothing without a current answer of the leader. An image stays while any container has
- * it, ended ones and those of other programs included, and while it has a name that no pull has
- * given it.
+ * <p>An unneeded image is removed when it has been unneeded for the maximum age, when the usage of
+ * the engine's disk exceeds the limit, or when all scopes that used it have been removed. The
+ * removal is never forced, and happens only after the leader has just reported the image as
+ * unneeded.
  *
- * <p>Blocks. The caller makes sure that no task prepares its image meanwhile.
+ * <p>An image is kept while any container uses it, including stopped containers and the containers
+ * of other programs. It is also kept while it has a name that did not come from one of this node's
+ * pulls.
+ *
+ * <p>The methods block. The caller must ensure that no task looks up or pulls its image at the same
+ * time.
  */
 final class ImageCollector {
   private static final Logger LOG = LoggerFactory.getLogger(ImageCollector.class);
 
-  /** A full disk does not take an image that a task may just have asked for. */
+  /**
+   * The minimum time for which an image must be unneeded before it is removed to free disk space.
+   * This protects an image that a new task may just have requested.
+   */
   private static final Duration MIN_AGE = Duration.ofMinutes(2);
 
-  /** The interval at which images that others have removed are dropped from the record. */
+  /**
+   * The interval at which images that no longer exist on the engine are dropped from {@link
+   * PulledImages}.
+   */
   private static final Duration TIDY = Duration.ofMinutes(10);
 
   /**
-   * When unneeded images are removed.
+   * The thresholds at which unneeded images are removed.
    *
-   * @param diskPercent 100 if the disk does not matter
+   * @param maxAge how long an unneeded image is kept
+   * @param diskPercent the disk usage, in percent, above which unneeded images are removed early,
+   *     or 100 to ignore the disk usage
    */
   record Limits(Duration maxAge, int diskPercent) {}
 
@@ -60,7 +72,10 @@ final class ImageCollector {
     this.diskPercent = diskPercent;
   }
 
-  /** Returns how full the file system of a folder is, or 0 if this process cannot see it. */
+  /**
+   * Returns the used space of the file system that contains a folder, in percent, or 0 if this
+   * process cannot access the folder.
+   */
   static double usedPercent(String folder) {
     try {
       FileStore store = Files.getFileStore(Path.of(folder));
@@ -93,7 +108,11 @@ final class ImageCollector {
     }
   }
 
-  /** Without force, an engine removes an image that has several names only name by name. */
+  /**
+   * Removes an image, unless it has a name that did not come from one of this node's pulls. The
+   * names are removed one by one, because the engine requires force to remove an image that has
+   * several names.
+   */
   private void remove(PulledImages.Unneeded image) {
     try {
       InspectImageResponse found = engine.calls().inspectImageCmd(image.id()).exec();
@@ -118,7 +137,11 @@ final class ImageCollector {
     }
   }
 
-  /** The pull of a tag also gives the image a digest in the same repository. */
+  /**
+   * Checks whether one of an image's names was created by a pull of this node. This includes any
+   * digest in a repository from which the image was pulled, because pulling a tag also adds a
+   * digest.
+   */
   private static boolean isFromPull(String name, PulledImages.Unneeded image) {
     return image.references().contains(name)
         || (name.contains("@")
@@ -134,7 +157,7 @@ final class ImageCollector {
     try {
       engine.calls().removeImageCmd(name).withNoPrune(true).exec();
     } catch (NotFoundException gone) {
-      // The name went together with an earlier one.
+      // The engine already deleted this name when another name of the image was removed.
     }
   }
 }

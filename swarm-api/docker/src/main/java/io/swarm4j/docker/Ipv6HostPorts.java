@@ -49,7 +49,10 @@ import org.slf4j.LoggerFactory;
 final class Ipv6HostPorts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ipv6HostPorts.class);
 
-  /** The interval at which new addresses are noticed, and ports that were in use are retried. */
+  /**
+   * The interval at which the host's IPv6 addresses are read again, and ports that could not be
+   * bound are retried.
+   */
   private static final Duration REFRESH = Duration.ofSeconds(5);
 
   private static final Path ADDRESSES = Path.of("/proc/thread-self/net/if_inet6");
@@ -71,11 +74,12 @@ final class Ipv6HostPorts implements AutoCloseable {
   record Port(PortSpec.Protocol protocol, int number) {}
 
   /**
-   * Creates a relay without ports.
+   * Creates a relay that does not listen on any port yet.
    *
    * @param enter moves the calling thread into the host's network namespace
-   * @param ipv4 supplies the address of the host at which the ports are open
-   * @param heldByOthers supplies the ports that belong to other programs, which must not be exposed
+   * @param ipv4 supplies the host's IPv4 address, to which connections are relayed
+   * @param heldByOthers supplies the ports on which other programs listen. These ports are not
+   *     relayed, so that those programs are not exposed over IPv6
    */
   Ipv6HostPorts(
       String name,
@@ -91,8 +95,9 @@ final class Ipv6HostPorts implements AutoCloseable {
   }
 
   /**
-   * Returns the ports to relay. A port that is bound to addresses stays on them. A task without an
-   * overlay has its ports from the engine, which opens them on IPv6 itself.
+   * Returns the host-mode ports of a node's running tasks that need an IPv6 relay. Ports that are
+   * bound to specific addresses are excluded. So are the ports of tasks without an overlay network,
+   * because the container engine publishes those ports on IPv6 itself.
    */
   static Set<Port> portsOf(View view, NodeId node) {
     return view.tasksOn(node).stream()
@@ -105,7 +110,7 @@ final class Ipv6HostPorts implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** Relays these ports, and no others. */
+  /** Sets the ports to relay, and stops relaying all other ports. */
   synchronized void follow(Set<Port> wanted) {
     if (!closed && !wanted.equals(ports)) {
       ports = wanted;
@@ -130,7 +135,8 @@ final class Ipv6HostPorts implements AutoCloseable {
                 .map(port -> frontend(port, addresses))
                 .toList();
     if (relay == null && !frontends.isEmpty()) {
-      relay = Balancer.builder(name).build(); // its thread inherits the namespace of this loop
+      // The balancer's thread inherits the host's network namespace from the current thread.
+      relay = Balancer.builder(name).build();
     }
     if (relay != null) {
       Loop own = loop;
@@ -174,7 +180,8 @@ final class Ipv6HostPorts implements AutoCloseable {
   }
 
   /**
-   * Reads the addresses of this thread's namespace, without link-local ones and those of overlays.
+   * Returns the IPv6 addresses in the current thread's network namespace, except for link-local
+   * addresses and the addresses of overlay interfaces.
    */
   private static List<InetAddress> hostAddresses() {
     Set<InetAddress> found = new LinkedHashSet<>();

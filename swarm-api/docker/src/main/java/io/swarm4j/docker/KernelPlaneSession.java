@@ -310,7 +310,11 @@ final class KernelPlaneSession {
                     .thenApply(paths -> Stream.concat(kernel.stream(), paths.stream()).toList()));
   }
 
-  /** A host that has lost its address has no MTU; the other checks report that. */
+  /**
+   * Returns a problem for each node that full-size overlay packets cannot reach. The result is
+   * empty if the MTU is unknown because the host has lost its IP address, which other checks
+   * report.
+   */
   private CompletionStage<List<Difference>> narrowPaths(KernelNode made) {
     return made.mtu()
         .thenCompose(overlayMtu -> probes().checkPacketSize(overlayMtu + VXLAN_OVERHEAD))

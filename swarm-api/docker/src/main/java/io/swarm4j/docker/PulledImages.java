@@ -30,15 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records which images a node has pulled, and for whom. Two decisions rest on the record. A scope
- * may run a pulled image only after its own pull of that image has succeeded, or if the image needs
- * no login. And only a pulled image is ever removed. An image without an entry counts as the
- * operator's, so every task may run it and it is never removed.
+ * Records which images a node has pulled, and for which scopes. This information is used for two
+ * decisions:
  *
- * <p>A pull is recorded before it begins. Otherwise its image would pass for the operator's between
- * the end of the pull and the entry, and for ever after a crash in that moment.
+ * <ul>
+ *   <li>A scope may run a pulled image only if its own pull of that image has succeeded, or if the
+ *       image needs no registry credentials.
+ *   <li>Only images that the node has pulled are ever removed.
+ * </ul>
  *
- * <p>Thread-safe. A method that changes the record blocks until the file is written.
+ * <p>An image without an entry is assumed to have been installed by the operator. Every task may
+ * run such an image, and it is never removed.
+ *
+ * <p>A pull is recorded before it begins. Otherwise, the image would be mistaken for one of the
+ * operator's between the end of the pull and the creation of its entry. A crash at that moment
+ * would make the mistake permanent.
+ *
+ * <p>This class is thread-safe. Methods that change the information block until it has been written
+ * to the file.
  */
 final class PulledImages {
   private static final Logger LOG = LoggerFactory.getLogger(PulledImages.class);
@@ -57,13 +66,17 @@ final class PulledImages {
     /** The ids of the images that the engine had before the pull. */
     final Set<String> before;
 
-    /** Whether an image that is not in {@link #before} has certainly come with a pull. */
+    /**
+     * Whether it is certain that an image which is not in {@link #before} was fetched by a pull,
+     * and not loaded by the operator. Only then may the image be removed later.
+     */
     private final boolean certain;
 
     private boolean running;
 
     /**
-     * The image that the reference named before the pull; null if there was none, or it is unknown.
+     * The id of the image that {@link #reference} pointed to before the pull, or null if there was
+     * no such image or it is unknown.
      */
     private @Nullable String formerId;
 
@@ -75,21 +88,24 @@ final class PulledImages {
     }
   }
 
-  /** What a successful pull has proved. */
+  /** What a pull has proved about the right to access an image in its registry. */
   enum Proof {
-    /** The pull has failed, or it may not have asked the registry. */
+    /**
+     * The pull proves nothing, because it failed or the engine may not have contacted the registry.
+     */
     NONE,
-    /** The registry has accepted a login of the task's scope. */
+    /** The registry has accepted the credentials of the scope whose task pulled the image. */
     LOGIN,
-    /** The registry needs no login. */
+    /** The registry serves the image without credentials. */
     PUBLIC
   }
 
   /**
    * An image that the swarm no longer needs.
    *
-   * @param references the names under which the node has pulled it
-   * @param abandoned whether all scopes that have used it are removed
+   * @param references the names under which the node has pulled the image
+   * @param since the time at which the leader first reported the image as unneeded
+   * @param abandoned whether all scopes that have used the image have been removed
    */
   record Unneeded(String id, Set<String> references, Instant since, boolean abandoned) {}
 
@@ -103,10 +119,10 @@ final class PulledImages {
   }
 
   /**
-   * Reads the record.
+   * Loads the information about pulled images from a file, if that file exists.
    *
-   * @param file null to keep the record in memory only
-   * @throws UnavailableException if the file exists and cannot be read
+   * @param file the file to load and update, or null to keep the information only in memory
+   * @throws UnavailableException if the file exists but cannot be read
    */
   PulledImages(@Nullable Path file) {
     this.file = file;
@@ -125,8 +141,8 @@ final class PulledImages {
   }
 
   /**
-   * Returns the form in which an engine lists a reference: no default registry, and a tag or a
-   * digest.
+   * Converts an image reference to the form in which the engine lists it. That form omits the
+   * default registry, and has either a tag or a digest.
    */
   static String normalized(String reference) {
     String name = reference.replaceFirst("^((index\\.)?docker\\.io/)?(library/(?=[^/]*$))?", "");
@@ -139,8 +155,9 @@ final class PulledImages {
   /**
    * Checks whether a scope may run an image that the engine has.
    *
-   * @param reference the name by which the task asks for the image
-   * @param tags the image's tags; one that no pull has made is the operator's, and open to all
+   * @param reference the name by which the task refers to the image
+   * @param tags all tags of the image. A tag that no pull has created is assumed to be set by the
+   *     operator, and every scope may run the image under that tag
    */
   synchronized boolean permits(ScopeId scope, String reference, String id, List<String> tags) {
     Image image = images.get(id);
@@ -159,10 +176,11 @@ final class PulledImages {
   /**
    * Records that a pull is about to begin.
    *
-   * @param formerId the image that the reference names now; null if there is none
-   * @param before the ids of the engine's images
-   * @param complete false if the engine did not list all its images; what comes is then never
-   *     removed
+   * @param formerId the id of the image that the reference currently points to, or null if there is
+   *     none
+   * @param before the ids of the images that the engine currently has
+   * @param complete whether {@code before} contains all images of the engine. If it does not, this
+   *     pull does not mark its image as removable
    */
   synchronized Pull begin(
       String reference, @Nullable String formerId, Set<String> before, boolean complete) {
@@ -174,7 +192,8 @@ final class PulledImages {
   }
 
   /**
-   * Notes that a pull has ended. It stays in {@link #interrupted} until {@link #finish} is called.
+   * Records that a pull is no longer running. Unless {@link #finish} has recorded the pull's
+   * result, {@link #interrupted} returns the pull from now on.
    */
   synchronized void ended(Pull pull) {
     pull.running = false;
@@ -191,8 +210,9 @@ final class PulledImages {
   /**
    * Records the result of a pull.
    *
-   * @param id the image that the reference now names; null if there is none
-   * @param scope the scope of the task that has pulled; null for the default scope
+   * @param id the id of the image that the pulled reference now points to, or null if there is none
+   * @param scope the scope of the task for which the image was pulled, or null for the default
+   *     scope
    */
   synchronized void finish(Pull pull, @Nullable String id, Proof proof, @Nullable ScopeId scope) {
     if (id != null
@@ -204,7 +224,9 @@ final class PulledImages {
     if (id != null && image != null) {
       image.removable |= pull.certain && !pull.before.contains(id);
       if (!id.equals(pull.formerId)
-          || image.references.isEmpty()) { // else the name may be the operator's
+          // A name that pointed to this image before the pull may have been set by the operator. It
+          // is recorded as pulled only if the image has no recorded name yet.
+          || image.references.isEmpty()) {
         image.references.add(pull.reference);
       }
       image.isPublic |= proof == Proof.PUBLIC;
@@ -220,8 +242,11 @@ final class PulledImages {
   }
 
   /**
-   * Records that a task uses an image. If its tag named another image before, a spec with that tag
-   * no longer reaches the other image, so the use remains there under the image's id.
+   * Records that a task uses the image with the given id.
+   *
+   * <p>The task's tag may previously have pointed to another image. Specs with that tag no longer
+   * need the other image, so the other image's recorded use is changed to refer to its id instead
+   * of the tag.
    */
   synchronized void used(ImageUse use, String id) {
     images.forEach(
@@ -238,13 +263,17 @@ final class PulledImages {
     save();
   }
 
-  /** Returns the uses of all removable images. Does not block. */
+  /**
+   * Returns the scopes and references under which tasks have used the images that this node may
+   * remove. This method does not block.
+   */
   List<ImageUse> uses() {
     return uses;
   }
 
   /**
-   * Takes the leader's answer, and returns the images that may be removed, the longest unneeded
+   * Applies the leader's report on which image uses are obsolete, and returns the images that have
+   * no other uses and may be removed. The image that has been unneeded for the longest time comes
    * first.
    */
   synchronized List<Unneeded> judge(Set<ImageUse> unneeded, Set<ImageUse> abandoned, Instant now) {
@@ -270,7 +299,10 @@ final class PulledImages {
     return found;
   }
 
-  /** Forgets the images that match, because the engine no longer has them. */
+  /**
+   * Deletes the entries of the images whose ids match the predicate. This is called for images that
+   * the engine no longer has.
+   */
   synchronized void forget(Predicate<String> id) {
     images.keySet().removeIf(id);
     save();
@@ -285,7 +317,10 @@ final class PulledImages {
             .toList();
   }
 
-  /** A full disk must not keep tasks from starting, nor images from being removed. */
+  /**
+   * Writes the current information to the file if it has changed. A write failure is only logged,
+   * because a full disk must not prevent tasks from starting or images from being removed.
+   */
   private void save() {
     collectUses();
     if (file == null) {
@@ -349,7 +384,8 @@ final class PulledImages {
       }
       images.put(node.required("id").asText(), image);
     }
-    // The operator may have loaded the image of such a pull while the node was down.
+    // Restores the unfinished pulls with the flag 'certain' cleared, so that they mark no image as
+    // removable. The operator may have loaded the image while the node was down.
     root.path("pulls")
         .forEach(
             node ->

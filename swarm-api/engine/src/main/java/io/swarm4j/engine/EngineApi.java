@@ -78,7 +78,10 @@ public final class EngineApi implements AutoCloseable {
   private final PerSwarm<Dashboard> dashboard;
   private final @Nullable LocalEngine engine;
 
-  /** The engine that asks registries for tenants, if that is not {@link #engine}. */
+  /**
+   * The container engine that contacts registries on behalf of tenants, or null if {@link #engine}
+   * is used for that.
+   */
   private final @Nullable LocalEngine registries;
 
   private final Endpoint endpoint;
@@ -165,7 +168,7 @@ public final class EngineApi implements AutoCloseable {
     return new Builder(seat);
   }
 
-  /** Receives the requests of the server. */
+  /** Handles the requests that the HTTP server receives. */
   private final class Requests implements BudgetedService {
     private final ClientConnections connections;
 
@@ -466,10 +469,14 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Sets the engine through which tags and logins of tenants are checked with their registries.
-     * No other request reaches that engine. By default the {@link #engine} of the node does that.
-     * Without either, the swarm's image resolver resolves tags, and logins are not checked.
+     * Sets the container engine that contacts registries on behalf of tenants, to resolve image
+     * tags and to verify {@code docker login}. No other request is sent to that engine.
      *
+     * <p>By default, the node's {@link #engine} is used. If neither engine is set, the swarm's
+     * image resolver resolves tags, and logins are not verified.
+     *
+     * @param address the address of the container engine
+     * @return this builder
      * @see io.swarm4j.model.ScopePolicy#checksImages
      * @since 0.5.0
      */
@@ -478,7 +485,13 @@ public final class EngineApi implements AutoCloseable {
       return this;
     }
 
-    /** Writes what {@code /metrics} answers, in the text format of Prometheus. */
+    /**
+     * Sets the source of the {@code /metrics} response. By default, {@code /metrics} responds with
+     * status 404.
+     *
+     * @param text returns the metrics in the Prometheus text format, and is called for each request
+     * @return this builder
+     */
     public Builder metrics(Supplier<String> text) {
       metrics = text;
       return this;

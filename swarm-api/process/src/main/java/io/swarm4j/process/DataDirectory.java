@@ -192,7 +192,7 @@ final class DataDirectory implements AutoCloseable {
         : List.of();
   }
 
-  /** The mark of a task's processes. */
+  /** Returns the marker string that identifies the processes of the task on this machine. */
   String mark(TaskId task) {
     return identity + "." + task;
   }

@@ -166,7 +166,10 @@ final class Readers {
     }
   }
 
-  /** Reads how long unneeded images stay. */
+  /**
+   * Parses the option that sets how long unneeded images are kept. The value is a duration such as
+   * {@code 24h}, or {@code off}.
+   */
   static final class ImageAge implements ITypeConverter<Duration> {
     static final Duration OFF = Duration.ofSeconds(Long.MAX_VALUE);
 
@@ -189,7 +192,7 @@ final class Readers {
     }
   }
 
-  /** Reads a percentage, with or without its sign. */
+  /** Parses a percentage from 1 to 100, with an optional trailing {@code %}. */
   static final class Percent implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {

@@ -10,16 +10,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that a node shall bring to its desired state, with just what it needs for that.
+ * A task that the leader assigns to a node, together with everything that the node needs to bring
+ * the task to its desired state. The assignment is immutable and self-contained, so the agent needs
+ * no copy of the swarm's state and receives only the secrets of its own tasks.
  *
- * @param task the task
- * @param service the spec that it runs
- * @param name name as users see it, such as {@code web.4}
- * @param files the secrets and configs that it may read
- * @param networks the networks that it is on; none from managers that do not tell them
- * @param scope identity of the task's scope; null for the default scope
- * @param checksImage whether the task may run an image that the node has pulled only if its own
- *     scope has pulled that image, too
+ * @param task the task, including its desired state
+ * @param service the service spec that the task runs
+ * @param name the task's display name, such as {@code web.4}
+ * @param files the secrets and configs that the task may read
+ * @param networks the task's networks, or an empty list if the manager does not send them
+ * @param scope the id of the task's scope, or null for the default scope
+ * @param checksImage whether the node must check the task's access to its image. If true, the task
+ *     may run a private image that the node has pulled only if the task's own scope has also pulled
+ *     that image
  */
 public record Assignment(
     Task task,
@@ -45,7 +48,7 @@ public record Assignment(
     this(task, service, name, files, networks, scope, false);
   }
 
-  /** One of the default scope. */
+  /** Creates the assignment of a task in the default scope. */
   public Assignment(
       Task task, ServiceSpec service, String name, List<TaskFile> files, List<Network> networks) {
     this(task, service, name, files, networks, null);

@@ -22,15 +22,17 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ToManager {
 
   /**
-   * Opens a session; an earlier one of the same node ends.
+   * Requests a new session, which replaces any earlier session of the same node.
    *
-   * @param node who asks
-   * @param description what the node says of itself
-   * @param address address under which its tasks and published ports are reached
-   * @param inventory what it runs now; null from nodes that do not tell
-   * @param remembered of a manager, totals of usage that an earlier leader may not have stored
-   * @param clock the node's wall clock; null from older nodes
-   * @param volumes the named local volumes that the node holds; null if it does not know them
+   * @param node the id of the registering node
+   * @param description the node's platform, resources and other properties
+   * @param address the address at which the node's tasks and published ports are reached
+   * @param inventory the tasks that the node currently has, or null if the node does not report
+   *     them
+   * @param remembered the resource usage totals that the node has kept if it is a manager. They are
+   *     sent because an earlier leader may not have stored them
+   * @param clock the node's wall-clock time, or null from nodes of older versions
+   * @param volumes the named local volumes on the node, or null if the node does not know them
    */
   record Register(
       NodeId node,
@@ -56,7 +58,7 @@ public sealed interface ToManager {
       this(node, description, address, inventory, remembered, clock, null);
     }
 
-    /** Of a node that does not tell its time. */
+    /** Creates a registration without the node's wall-clock time or its volumes. */
     public Register(
         NodeId node,
         NodeDescription description,
@@ -121,15 +123,17 @@ public sealed interface ToManager {
   }
 
   /**
-   * The node is alive.
+   * Keeps a node's session alive. The leader's answer renews the node's lease.
    *
-   * @param sent the node's monotonic clock, which means nothing elsewhere and which the answer
-   *     repeats; null from older nodes in a swarm without a failover time
-   * @param closing whether the node is ending its tasks, and takes no more
-   * @param clock as in {@link Register}
-   * @param deleted the orders to delete data that it has carried out
-   * @param volumes the named local volumes that the node holds; null if they have not changed
-   * @param images the uses of pulled images about which the node asks; usually empty
+   * @param sent the send time on the node's monotonic clock, which the answer echoes and which has
+   *     no meaning on other nodes. It is null from older nodes in a swarm without a failover time
+   * @param closing whether the node is shutting down and accepts no new tasks
+   * @param clock the node's wall-clock time, or null from nodes of older versions
+   * @param deleted the volume deletion orders that the node has carried out
+   * @param volumes the named local volumes on the node, or null if they have not changed since the
+   *     last report
+   * @param images the pulled images for which the node asks whether the swarm still needs them. The
+   *     list is usually empty
    */
   record Heartbeat(
       long session,
@@ -145,7 +149,7 @@ public sealed interface ToManager {
       images = images == null ? List.of() : List.copyOf(images);
     }
 
-    /** Creates a heartbeat without any inventory. */
+    /** Creates a heartbeat that reports neither the node's volumes nor its pulled images. */
     public Heartbeat(
         long session,
         @Nullable Instant sent,
@@ -155,7 +159,7 @@ public sealed interface ToManager {
       this(session, sent, closing, clock, deleted, null, List.of());
     }
 
-    /** Of a node that has deleted nothing. */
+    /** Creates a heartbeat that confirms no volume deletions. */
     public Heartbeat(
         long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock) {
       this(session, sent, closing, clock, List.of());

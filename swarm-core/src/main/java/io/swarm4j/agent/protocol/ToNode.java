@@ -52,20 +52,24 @@ public sealed interface ToNode {
   }
 
   /**
-   * A heartbeat was heard.
+   * Acknowledges a heartbeat, which renews the node's lease.
    *
-   * @param next time until the next one is due
-   * @param assignments how many {@link Assignments} the manager has sent in this session before; a
-   *     node that has got fewer has missed something and must register anew
-   * @param failover as in {@link Registered}
-   * @param unconfirmed as in {@link Registered}
-   * @param sent what the heartbeat said of itself
-   * @param spread the time over which nodes shall spread their return if they lose this leader
-   * @param clock the swarm's time; null from older leaders
-   * @param deletions data that the node shall delete
-   * @param answersImages whether the heartbeat asked about images; false from older leaders
-   * @param unneededImages those of the heartbeat's image uses that no spec names any more
-   * @param abandonedImages those of the heartbeat's image uses whose scope has been removed
+   * @param next the time until the next heartbeat is due
+   * @param assignments the number of {@link Assignments} messages that the manager has sent in this
+   *     session. A node that has received fewer has missed one and must register again
+   * @param failover the swarm's failover time, or null if the swarm has none
+   * @param unconfirmed how long ago a majority last confirmed the leader. The node shortens its
+   *     lease by this time
+   * @param sent the send time from the acknowledged heartbeat
+   * @param spread the period over which nodes should spread their reconnection if they lose this
+   *     leader
+   * @param clock the swarm's current time, or null from leaders of older versions
+   * @param deletions the orders to delete volumes that the node has not confirmed yet
+   * @param answersImages whether the heartbeat asked which pulled images are still needed, and the
+   *     next two lists contain the answer. It is always false from leaders of older versions
+   * @param unneededImages the images from the heartbeat that no longer appear in any service spec
+   *     of their scope
+   * @param abandonedImages the images from the heartbeat whose scope has been removed
    */
   record HeartbeatHeard(
       long session,
@@ -87,7 +91,10 @@ public sealed interface ToNode {
       abandonedImages = abandonedImages == null ? List.of() : List.copyOf(abandonedImages);
     }
 
-    /** Creates an answer that says nothing about images. */
+    /**
+     * Creates a heartbeat acknowledgement that does not report which pulled images are still
+     * needed.
+     */
     public HeartbeatHeard(
         long session,
         Duration next,

@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * copy is current. This class is confined to the manager's loop.
  */
 final class ReplicaFreshness {
-  /** A replica of this age stays above the horizon for as long as a request is retried. */
+  /**
+   * The maximum age of a follower's copy of the state at which the follower sends a request without
+   * catching up first. The margin of one request timeout ensures that the leader keeps the receipts
+   * of all newer writes for as long as the request is retried.
+   */
   private static final Duration MAX_AGE =
       RequestReceipts.WRITE_RETENTION.minus(RequestContext.TIMEOUT);
 

@@ -7,8 +7,8 @@ import io.swarm4j.time.Time;
 import java.util.function.BiConsumer;
 
 /**
- * The programs that run beside the managers in the simulator's story about calls, and the checker
- * that they report to. One instance belongs to one simulated swarm.
+ * The simulated client programs that run on each manager in the simulator's {@code calls} scenario,
+ * together with the checks of what they observe. Each instance belongs to one simulated swarm.
  */
 public interface SimulatedCallers {
   /** The name and the image of the job that the programs call. It has the parameter {@code id}. */
@@ -18,36 +18,64 @@ public interface SimulatedCallers {
   String SCHEDULED_JOB = "tick";
 
   /**
-   * The parts of a simulation implement this if they know the Java API, which the core does not.
+   * Creates the simulated client programs. The programs use the public Java API, on which the core
+   * module does not depend. A module that has that API provides them by implementing this interface
+   * in the object that supplies the simulation's parts.
    */
   interface Factory {
-    /** Creates the callers; {@code breach} receives a broken invariant and a description. */
+    /**
+     * Creates the client programs for one simulated swarm.
+     *
+     * @param breach receives the name and a description of each violated invariant
+     */
     SimulatedCallers callers(Time time, BiConsumer<String, String> breach);
   }
 
-  /** What a program can be told to do. */
+  /** The operations that a scenario can make a simulated client program perform. */
   enum Action {
     CALL,
-    /** A call while no fault is active, which has to keep its place among the other such calls. */
+    /**
+     * Calls the job while no fault is active. The runs of such calls must start in the order in
+     * which the calls were made.
+     */
     CALL_IN_ORDER,
     RUN,
     PUT_ORDER,
     REMOVE_ORDER,
-    /** Removes the order and puts it again in two requests, without waiting in between. */
+    /**
+     * Removes the {@code order} record and writes it again. The second request is sent without
+     * waiting for the first.
+     */
     REPLACE_ORDER,
-    /** Adds a line that the order owns, and a charge, in one transaction. */
+    /**
+     * Writes two records in one transaction. One is a {@code line} record that is owned by the
+     * {@code order} record, and the other is a {@code charge} record.
+     */
     ADD_LINE,
-    /** Claims a name that an admission hook gives to one record only. */
+    /**
+     * Writes a record that claims a name. An admission hook rejects the write if another record has
+     * already claimed that name.
+     */
     CLAIM,
-    /** Replaces the program's watch by a new one. */
+    /** Closes the program's watch on the {@code order} records, and starts a new watch. */
     WATCH,
-    /** Begins a write, and cancels it after a second. Only while the manager is cut off. */
+    /**
+     * Starts a write and cancels it after one second. This action must be used only while the
+     * program's manager is isolated from the other managers.
+     */
     CANCELLED_WRITE
   }
 
-  /** The program beside one manager, for one life of its process. */
+  /**
+   * The simulated client program on one manager. A new instance is created each time the manager's
+   * process starts.
+   */
   interface Program extends AutoCloseable {
-    /** Begins an action; {@code number} is unique within the story. */
+    /**
+     * Starts an action without waiting for its result.
+     *
+     * @param number identifies the action, and must be unique within the scenario
+     */
     void act(Action action, int number);
 
     @Override
@@ -56,9 +84,15 @@ public interface SimulatedCallers {
 
   Program start(Manager manager, Forwarder forwarder, ReadBarrier reads);
 
-  /** Checks a commit, whose time is the true time. Gets each revision once. */
+  /**
+   * Checks a commit against the invariants. This method is called once for each revision. The
+   * commit's timestamp is the simulator's true time, unaffected by any clock skew.
+   */
   void committed(Commit commit);
 
-  /** Checks what must hold once all faults have ended and all calls have had their time. */
+  /**
+   * Checks the invariants that must hold at the end of the scenario, when all faults have ended and
+   * all calls have had time to complete.
+   */
   void atRest(View view);
 }

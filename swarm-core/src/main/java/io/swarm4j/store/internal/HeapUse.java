@@ -2,12 +2,21 @@ package io.swarm4j.store.internal;
 
 import org.jspecify.annotations.Nullable;
 
-/** A source of data that can report how much heap it occupies while its reader is behind. */
+/**
+ * A producer of streamed data that can report how much heap its buffers use. The buffers grow when
+ * the consumer is slower than the producer.
+ */
 public interface HeapUse {
-  /** Returns the estimated size of the buffers and of the data in them. Any thread may call it. */
+  /**
+   * Returns the estimated heap usage of this producer's buffers and their contents, in bytes. This
+   * method may be called from any thread.
+   */
   long heapBytes();
 
-  /** Returns the heap that {@code source} occupies, or 0 if it does not report that. */
+  /**
+   * Returns the heap usage of {@code source} in bytes, or 0 if it is null or does not implement
+   * this interface.
+   */
   static long of(@Nullable Object source) {
     return source instanceof HeapUse use ? use.heapBytes() : 0;
   }

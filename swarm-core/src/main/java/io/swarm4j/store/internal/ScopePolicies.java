@@ -17,7 +17,10 @@ public final class ScopePolicies {
    */
   public static final int LEVEL = 4;
 
-  /** Scopes that are created from this feature level on have the switches of a policy on. */
+  /**
+   * The first feature level at which new scopes have the policy settings {@code awaitsRemovedNodes}
+   * and {@code checksImages} enabled by default.
+   */
   private static final int SWITCHES_LEVEL = 5;
 
   private ScopePolicies() {}
@@ -55,15 +58,19 @@ public final class ScopePolicies {
   }
 
   /**
-   * Checks whether the tasks of a scope keep waiting for the data on a node that was removed. The
-   * default scope has no policy of its own, and follows that of the swarm.
+   * Checks whether the tasks of a scope that require their local data keep waiting after the node
+   * with that data was removed. The default scope has no policy of its own, so the swarm's policy
+   * decides for it.
    */
   public static boolean awaitsRemovedNodes(State whole, String name) {
     ScopePolicy policy = name.isEmpty() ? whole.cluster().spec().scopePolicy() : of(whole, name);
     return policy != null && Boolean.TRUE.equals(policy.awaitsRemovedNodes());
   }
 
-  /** Checks whether the images of a scope are checked with their registries. */
+  /**
+   * Returns the effective value of {@link ScopePolicy#checksImages} for a scope. That setting
+   * decides whether the scope's access to images is checked with their registries.
+   */
   public static boolean checksImages(State whole, String name) {
     return Boolean.TRUE.equals(of(whole, name).checksImages());
   }

@@ -6,15 +6,20 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Finds specs under which two tasks of one slot write to the same local volume. A start-first
- * update starts the new task on the node that has the slot's data, while the old task still runs
- * there. That destroys the files of most databases. It is only a warning, because a volume of
- * uploads or of a cache can have several writers.
+ * Detects service specs that let two tasks of one slot write to the same local volume at the same
+ * time.
+ *
+ * <p>A start-first update starts the new task on the node that has the slot's data, while the old
+ * task is still running there. Two writers destroy the files of most databases. Such a spec causes
+ * only a warning, because a volume for uploads or for a cache can safely have several writers.
  */
 public final class SecondWriters {
   private SecondWriters() {}
 
-  /** Returns the warning without the name of the service, or an empty string if there is none. */
+  /**
+   * Returns a warning if a start-first update or rollback would let two tasks write to the same
+   * local volume, and otherwise an empty string. The text does not include the name of the service.
+   */
   public static String warning(ServiceSpec spec) {
     boolean update = spec.effectiveUpdate().order() == UpdatePolicy.UpdateOrder.START_FIRST;
     boolean rollback = spec.effectiveRollback().order() == UpdatePolicy.UpdateOrder.START_FIRST;

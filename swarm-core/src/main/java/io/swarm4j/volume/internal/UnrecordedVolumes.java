@@ -30,38 +30,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the volumes that nodes hold although the swarm has no record of them on those nodes, and
- * makes a machine that has joined again the home of its volumes.
+ * Transfers volumes to a machine that has rejoined the swarm under a new node id. For this purpose,
+ * the class tracks <em>unrecorded</em> volumes. These are volumes that a node reports, but that the
+ * swarm has not recorded on that node.
  *
- * <p>A machine that joins with an empty data directory gets a new node id, while its engine still
- * has the volumes. It takes over a recorded volume only if all of the following hold, because the
- * wrong data is worse than a task that waits:
+ * <p>A machine that joins with an empty data directory gets a new node id, while its container
+ * engine still has the volumes. Starting a task with the wrong data is worse than letting it wait.
+ * The new node therefore takes over a volume from its former node only if all of these conditions
+ * hold:
  *
  * <ul>
- *   <li>It reports a volume of that name in that scope, which none of its own tasks has created.
- *   <li>It has the host name of the recorded home. Other nodes may hold volumes of the same name,
- *       with the data of other slots or with outdated data.
- *   <li>It joined after the volume was recorded, and no other such node has reported the volume.
- *   <li>The recorded home was removed, or it is down and has no task that uses the volume.
+ *   <li>The new node reports a volume with the same name and scope, which none of its own tasks has
+ *       created.
+ *   <li>The new node has the same host name as the former node. Other nodes may have volumes with
+ *       the same name that contain outdated data or the data of other slots.
+ *   <li>The new node joined after the volume was recorded, and it is the only node that meets these
+ *       conditions.
+ *   <li>The former node was removed, or it is down and has no task that uses the volume.
  * </ul>
  *
- * <p>The last condition may come true long after the report, so each node's list is stored as a
- * reserved record of the default scope. Nothing here deletes data. All states must be whole.
+ * <p>The last condition may become true long after the node's report. Each node's unrecorded
+ * volumes are therefore stored in an internal record in the default scope.
+ *
+ * <p>This class never deletes volume data. Its methods require the state of the whole swarm, not a
+ * tenant's view of it.
  */
 public final class UnrecordedVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(UnrecordedVolumes.class);
   private static final String KIND = StoredRecord.RESERVED + "unrecorded-volumes";
 
   /**
-   * An engine may have any number of volumes that have nothing to do with the swarm. Only this many
-   * are stored, beside those whose name the swarm knows from another node.
+   * The maximum number of volumes with unknown names that are stored for one node. A container
+   * engine may have any number of volumes that are unrelated to the swarm. Volumes whose names the
+   * swarm has recorded on another node do not count against this limit.
    */
   private static final int MAX_UNKNOWN = 100;
 
   private UnrecordedVolumes() {}
 
   /**
-   * Stores what a node has reported, and moves the volumes to it that it held under its former id.
+   * Processes the list of volumes that a node has reported. Stores the volumes that the swarm has
+   * not recorded on that node, and transfers to the node any volumes that the same machine had
+   * under a former node id.
    */
   public static void report(Transaction tx, NodeId id, List<Held> held) {
     Node node = tx.node(id);
@@ -72,7 +82,10 @@ public final class UnrecordedVolumes {
     Set<Held> unrecorded = new LinkedHashSet<>();
     for (Held volume : held) {
       String scope = scopeName(tx, volume);
-      // A task may use the volume already, while its former home is not down yet.
+      // Collects the volumes that are not recorded on this node. A volume that was collected
+      // earlier also stays in the list while its transfer from the machine's former node id is
+      // pending. A task may already use such a volume here before the former node is marked as
+      // down.
       if (scope != null
           && volume.name().indexOf('\n') < 0
           && (!isRecorded(tx, scope, volume.name(), id)
@@ -102,7 +115,10 @@ public final class UnrecordedVolumes {
     return unrecorded;
   }
 
-  /** Moves the volumes of former nodes with a host name to the node that now has that name. */
+  /**
+   * Transfers volumes from removed or down nodes with the given host name to the newer node that
+   * has the same host name and has reported those volumes.
+   */
   public static void adopt(Transaction tx, String hostname) {
     List<Node> holders = holders(tx).filter(node -> node.hostname().equals(hostname)).toList();
     if (holders.isEmpty()) {
@@ -128,7 +144,10 @@ public final class UnrecordedVolumes {
     }
   }
 
-  /** Does the same for all host names, and forgets the lists of nodes that were removed. */
+  /**
+   * Calls {@link #adopt} for the host name of every node that has unrecorded volumes. Also deletes
+   * the stored volume lists of nodes that have been removed.
+   */
   public static void adoptAll(Transaction tx) {
     tx.records(KIND).stream()
         .filter(record -> tx.node(NodeId.parse(record.name())) == null)
@@ -137,14 +156,20 @@ public final class UnrecordedVolumes {
     holders(tx).map(Node::hostname).distinct().toList().forEach(hostname -> adopt(tx, hostname));
   }
 
-  /** Forgets the list of a removed node, and hands its volumes to its successor if there is one. */
+  /**
+   * Deletes the stored volume list of a removed node. If the same machine has rejoined under a new
+   * node id, the removed node's volumes are transferred to the new node.
+   */
   public static void nodeRemoved(Transaction tx, Node node) {
     store(tx, node.id(), Set.of());
     adopt(tx, node.hostname());
   }
 
   /**
-   * A volume with the node's id in its name has another name under the new id, so it cannot move.
+   * Checks whether {@code node} may be the volume's former machine under a new node id. The node
+   * must have the same host name, and must have joined after the volume was recorded. Returns false
+   * if the volume's name contains the former node id, because tasks on the new node would use a
+   * different name.
    */
   private static boolean isSuccessor(State state, Node node, Volume volume) {
     Node home = state.node(volume.home());
@@ -161,7 +186,10 @@ public final class UnrecordedVolumes {
             && VolumeCatalog.users(state, volume).isEmpty());
   }
 
-  /** Returns a node that takes tasks and holds one of the named volumes unrecorded, or null. */
+  /**
+   * Returns a schedulable node that has reported one of the named volumes although the swarm has
+   * not recorded that volume on it. Returns null if there is no such node.
+   */
   static @Nullable NodeId holder(State state, String scope, List<String> names) {
     ScopeId scopeId = scopeId(state, scope);
     return holders(state)
@@ -180,8 +208,9 @@ public final class UnrecordedVolumes {
   }
 
   /**
-   * Returns a sentence for each unrecorded volume that has the name of a volume whose data a
-   * service requires. Such a volume may hold data that the service no longer sees.
+   * Returns a warning for each stray copy of a volume whose data a service requires. A stray copy
+   * has the same name as that volume, but is on a node where the swarm has not recorded it. The
+   * copy may contain data that the service no longer sees.
    */
   public static List<String> findings(State state) {
     Map<Held, Volume> required = new HashMap<>();
@@ -231,7 +260,7 @@ public final class UnrecordedVolumes {
     return scope == null ? null : scope.id();
   }
 
-  /** Returns null for a volume of a scope that no longer exists. */
+  /** Returns the name of the volume's scope, or null if that scope no longer exists. */
   private static @Nullable String scopeName(State state, Held volume) {
     ScopeId id = volume.scope();
     if (id == null) {
@@ -246,7 +275,10 @@ public final class UnrecordedVolumes {
         .flatMap(record -> Stream.ofNullable(state.node(NodeId.parse(record.name()))));
   }
 
-  /** Reads a node's list, which has a line {@code <scope id>/<name>} for each volume. */
+  /**
+   * Returns the stored list of a node's unrecorded volumes. The stored text has one line of the
+   * form {@code <scope id>/<name>} for each volume.
+   */
   private static Set<Held> of(State state, NodeId node) {
     StoredRecord record = state.record(RecordId.of(Scope.DEFAULT, KIND, node.toString()));
     Set<Held> volumes = new LinkedHashSet<>();

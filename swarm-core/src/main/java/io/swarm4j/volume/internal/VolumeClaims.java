@@ -190,8 +190,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Marks the volumes of a node that a recovery is about to remove. The operator has not given up
-   * their data, so slots that require it wait until the machine joins again.
+   * Marks the volumes of a node as {@linkplain Volume#awaited awaited}, before a disaster recovery
+   * removes that node from the swarm. The operator has not chosen to discard the data, so tasks
+   * that require it wait until the machine rejoins.
    */
   public static void expectReturn(Transaction tx, Node node) {
     for (Volume volume : tx.volumes()) {
@@ -209,7 +210,10 @@ public final class VolumeClaims {
     }
   }
 
-  /** Moves a volume, with the claims on it, to the new identity of its machine. */
+  /**
+   * Transfers a volume and the claims of its numbered slots to {@code node}, which is the volume's
+   * machine after it has rejoined under a new node id.
+   */
   static void moveHome(Transaction tx, Volume volume, Node node) {
     VolumeId id = VolumeId.of(volume.scope(), volume.name(), node.id());
     Volume here = tx.volume(id);
@@ -229,7 +233,10 @@ public final class VolumeClaims {
     tx.put(here.withClaims(Stream.concat(here.claims().stream(), moved).toList()));
   }
 
-  /** What is known of a task whose volumes are recorded. */
+  /**
+   * The event that causes the location of a task's volumes to be recorded. The event determines
+   * whether a location on another node is overwritten.
+   */
   private enum Occasion {
     /**
      * The task was assigned to a node, but may never start there. If the swarm has already recorded

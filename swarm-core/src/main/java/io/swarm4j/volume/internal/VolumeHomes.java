@@ -111,8 +111,9 @@ public final class VolumeHomes {
   }
 
   /**
-   * Checks whether a volume decides where its slots run. A volume on a removed node still does for
-   * slots that require their data, if that node is expected to join again.
+   * Checks whether a volume affects the placement of the tasks that use it. This is always the case
+   * while the volume's node is in the swarm. After that node was removed, it is the case only if
+   * the tasks require their data and the machine is expected to rejoin.
    */
   static boolean counts(State state, Volume volume, boolean required) {
     return state.node(volume.home()) != null
@@ -122,9 +123,9 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns why a task waits for a node that is no longer in the swarm, or an empty string if it
-   * does not. Such a task stays bound to the id of the removed node, so the scheduler cannot place
-   * it.
+   * Returns an explanation if a task is waiting for a volume on a node that has been removed from
+   * the swarm, and otherwise an empty string. Such a task stays pinned to the id of the removed
+   * node, so the scheduler cannot place it.
    */
   public static String removedHome(State state, Task task) {
     NodeId node = task.nodeId();
@@ -148,9 +149,12 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns the node that the scheduler tries first for a task, or null if any node will do. A slot
-   * that requires its data and has no home prefers a node with an unrecorded volume of that name,
-   * because a restore forgets the volumes that were created after the backup.
+   * Returns the node that the scheduler tries first for a task, or null if there is no preference.
+   * This is normally the node that has the data of the task's slot.
+   *
+   * <p>If the task requires its data but the swarm knows no such node, a node that has reported a
+   * volume with the right name is preferred. This finds the volumes that the swarm has forgotten
+   * because they were created after the backup from which it was restored.
    */
   public static @Nullable NodeId preferred(State state, Task task) {
     NodeId home = home(state, task);

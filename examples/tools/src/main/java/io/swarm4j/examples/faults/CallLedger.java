@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks the lines that the {@link MemberClients} of all members print. An id is a member's name,
- * {@code @}, and the time at which the request began. All members share the machine's clock.
- * Thread-safe.
+ * Checks the output of the {@link MemberClients} of all cluster members for violated guarantees,
+ * such as a job call that ran twice.
+ *
+ * <p>The clients identify each request by an id that consists of the member's name, {@code @}, and
+ * the time at which the request began. These times are comparable because all members run on one
+ * machine. This class is thread-safe.
  */
 final class CallLedger {
   private final Map<String, String> keyOfRequest = new HashMap<>();
@@ -21,7 +24,10 @@ final class CallLedger {
   private final Map<String, Instant> watchingSince = new HashMap<>();
   private final Map<String, String> lastSeenBy = new HashMap<>();
 
-  /** For each value of the cursor, the value that its first observer had seen before it. */
+  /**
+   * Maps each value of the shared {@code cursor} record to the value that it overwrote. The
+   * overwritten value is taken from the first member that observed the new value.
+   */
   private final Map<String, String> predecessors = new HashMap<>();
 
   private final Set<String> seen = new HashSet<>();
@@ -29,7 +35,9 @@ final class CallLedger {
   private boolean restored;
   private int unknown;
 
-  /** Takes a line of a member's output. */
+  /**
+   * Parses one line of a member's output, and records or checks the event that the line reports.
+   */
   synchronized void handle(String member, String line) {
     String[] words = line.split(" ", -1);
     switch (words[0] + "/" + words.length) {
@@ -86,18 +94,24 @@ final class CallLedger {
     return Instant.parse(id.substring(id.indexOf('@') + 1));
   }
 
-  /** Notes that a restore has given up confirmed writes, so a watch may begin with an old value. */
+  /**
+   * Records that a backup was restored. A restore discards confirmed writes, so a new watch that
+   * first reports an overwritten value no longer counts as a violation.
+   */
   synchronized void restored() {
     restored = true;
   }
 
-  /** Returns whether the watch of a member has reported a write that began after {@code time}. */
+  /**
+   * Returns whether the latest value that a member's record watch has reported comes from a write
+   * that began after {@code time}.
+   */
   synchronized boolean hasSeenSince(String member, Instant time) {
     String last = lastSeenBy.get(member);
     return last != null && began(last).isAfter(time);
   }
 
-  /** Returns what must never happen and has. */
+  /** Returns a description of each violated guarantee that has been found so far. */
   synchronized List<String> violations() {
     List<String> all = new ArrayList<>(found);
     interruptedAt.forEach(

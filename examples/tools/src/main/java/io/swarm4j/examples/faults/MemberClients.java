@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The clients in a {@link MemberProgram}. They call a job, write records with an owner, watch a
- * record, and interrupt the writes that take long. They print what they observe, and {@link
- * CallLedger} checks these lines.
+ * Generates client load inside a {@link MemberProgram}. The clients call a job, write records that
+ * are owned by another record, watch a record, and interrupt slow writes. They print what they
+ * observe, and {@link CallLedger} checks that output.
  */
 final class MemberClients {
   static final String JOB = "pay";
@@ -23,7 +23,10 @@ final class MemberClients {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
-  /** Makes the log grow, so that a member that was away needs a snapshot. */
+  /**
+   * Padding for record values. It makes the Raft log grow quickly, so that a member that was
+   * offline has to catch up from a snapshot.
+   */
   private static final String BALLAST = "x".repeat(32_000);
 
   private final Swarm swarm;
@@ -51,7 +54,10 @@ final class MemberClients {
     repeat("cursor", clients::moveCursor);
   }
 
-  /** The code of the job. */
+  /**
+   * Implements the job that the clients call. It prints the request's id and the run's idempotency
+   * key, and returns the id as the result.
+   */
   static String pay(Call call) {
     System.out.println("paid " + call.parameter("id") + " " + call.key());
     return call.parameter("id");
@@ -104,7 +110,11 @@ final class MemberClients {
     swarm.watchEvents((event, after) -> checkLine(after));
   }
 
-  /** A charge and its line are written together, so they have the same revision. */
+  /**
+   * Prints a violation if the latest commit wrote this member's {@code charge} record but its
+   * {@code line} record does not exist. One transaction writes both records, so they must appear
+   * together.
+   */
   private void checkLine(View after) {
     StoredRecord charge = after.record(RecordId.of("", charges.kind(), name));
     if (charge != null
@@ -139,7 +149,10 @@ final class MemberClients {
     }
   }
 
-  /** Writes the shared cursor, and interrupts the write if it has not returned after a pause. */
+  /**
+   * Writes a new value to the {@code cursor} record, which all members share. The write is
+   * interrupted if it has not returned within {@link #PAUSE}.
+   */
   private void moveCursor() throws InterruptedException {
     String id = newId();
     Thread writer =

@@ -213,7 +213,10 @@ public final class MemberCluster implements AutoCloseable {
     return ledger;
   }
 
-  /** Waits until the watch of every member has reported a write that begins from now on. */
+  /**
+   * Waits until the record watch of every member has reported a write that began after this method
+   * was called.
+   */
   void awaitWatches() throws InterruptedException {
     Instant now = Instant.now();
     for (int number = 1; number <= MEMBERS; number++) {
@@ -222,7 +225,7 @@ public final class MemberCluster implements AutoCloseable {
     }
   }
 
-  /** Starts a member that has ended. */
+  /** Starts a member with its current settings, killing it first if it is still running. */
   public void restart(int number) throws IOException {
     restart(number, List.of());
   }

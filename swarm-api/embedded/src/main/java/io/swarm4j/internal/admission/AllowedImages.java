@@ -4,7 +4,10 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.internal.ScopePolicies;
 import java.util.List;
 
-/** Applies the list of images in a scope's policy to requests that store no spec. */
+/**
+ * Checks images and registries against the list of allowed images in a scope's policy. It is used
+ * for requests that do not store a service spec, such as digest lookups and {@code docker login}.
+ */
 public final class AllowedImages {
   private AllowedImages() {}
 
@@ -14,9 +17,10 @@ public final class AllowedImages {
   }
 
   /**
-   * Checks whether the scope may run any image of a registry.
+   * Checks whether the scope's policy allows at least one image from a registry.
    *
-   * @param registry as {@code docker login} sends it: a host, a URL, or empty for Docker Hub
+   * @param registry the registry as {@code docker login} sends it, which is a host, a URL, or an
+   *     empty string for Docker Hub
    */
   public static boolean allowsRegistry(State whole, String scope, String registry) {
     String host = registry.replaceFirst("^https?://", "").replaceFirst("(?s)/.*", "");

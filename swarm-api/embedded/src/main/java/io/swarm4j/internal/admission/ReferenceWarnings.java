@@ -85,13 +85,19 @@ public final class ReferenceWarnings {
     return warnings;
   }
 
-  /** Logs the warnings about settings that a change of a service adds. */
+  /**
+   * Logs the warnings from {@link #ofSettings} that apply to a service's new spec but did not apply
+   * to its previous spec.
+   */
   public static void logNewSettings(State state, ServiceSpec before, ServiceSpec after) {
     List<String> former = ofSettings(state, before);
     ofSettings(state, after).stream().filter(each -> !former.contains(each)).forEach(LOG::warn);
   }
 
-  /** Of the balancer's labels, the kernel's data plane honours only the drain time. */
+  /**
+   * Checks whether a service label sets a load balancing option that only the user-space data plane
+   * supports. The kernel's data plane supports no load balancing option except the drain time.
+   */
   private static boolean needsUserSpace(Map.Entry<String, String> label) {
     return !label.getKey().equals("swarm4j.lb.drain")
         && !ServiceBalancing.orDefault(Map.of(label.getKey(), label.getValue()))

@@ -101,7 +101,10 @@ final class RestrictedFields {
       Pattern.compile("(no)?exec|nosuid|nodev|noatime|(uid|gid|mode)=[0-9]+");
   private static final Pattern NO_NEW_PRIVILEGES = Pattern.compile("no-new-privileges([=:]true)?");
 
-  /** Containers have this capability by default. Stack files add it back after dropping all. */
+  /**
+   * Matches the capability {@code NET_BIND_SERVICE}, which containers have by default. Stack files
+   * drop all capabilities and then add this one back.
+   */
   private static final Pattern BIND_CAPABILITY = Pattern.compile("(?i)(CAP_)?NET_BIND_SERVICE");
 
   private static final Pattern LOG_SIZE = Pattern.compile("(?i)([1-9]\\d{0,8})([km]?)b?");
@@ -432,7 +435,10 @@ final class RestrictedFields {
     return OWN_SETTING.matcher(key).matches() && drain.compareTo(MAX_STOP) <= 0;
   }
 
-  /** Checks whether a log stays in files of the node, and cannot fill its disk. */
+  /**
+   * Checks whether a log driver writes only to local files on the node, and limits their total size
+   * to at most {@link #MAX_LOG_BYTES}.
+   */
   private static boolean isBoundedLocalLog(TaskSpec.LogDriver log) {
     Matcher size = LOG_SIZE.matcher(log.options().getOrDefault("max-size", ""));
     String files =

@@ -69,7 +69,10 @@ final class LogPrefetch {
     }
   }
 
-  /** Returns the heap of the prefetched lines, and of the reading that supplies them. */
+  /**
+   * Returns the estimated heap usage, in bytes, of the prefetched lines and of the log subscription
+   * that supplies them.
+   */
   synchronized long heapBytes() {
     return bytes + HeapUse.of(subscription);
   }

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Checks what the programs of {@link StoryCallers} observe against the commits of the swarm. */
+/**
+ * Checks the guarantees of the Java API in a simulation. It compares what the simulated clients in
+ * {@link StoryCallers} observe with what the swarm has committed.
+ */
 public final class CallInvariants {
   public static final String AT_MOST_ONCE = "a call or run starts one run at most";
   public static final String IN_ORDER = "calls start in the order of their arrival";
@@ -39,7 +42,10 @@ public final class CallInvariants {
   public static final String SCHEDULES = "one wrong clock makes no run early or double";
   public static final String FAILURES = "a call fails only with a documented error";
 
-  /** Clocks that differ by less count as the same. */
+  /**
+   * The maximum time by which a scheduled run may start before its due time without counting as
+   * early. This allows for small differences between clocks.
+   */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(1);
 
   private final BiConsumer<String, String> breach;
@@ -48,7 +54,8 @@ public final class CallInvariants {
   private final ArrayDeque<String> inOrder = new ArrayDeque<>();
   private final Set<String> cancelled = new HashSet<>();
 
-  // The values of orders are unique, so they identify the writes.
+  // These two maps are keyed by the value of an 'order' record. Each write stores a unique value,
+  // so the value identifies the write.
   private final Map<String, Instant> orderCreatedAt = new HashMap<>();
   private final Map<String, Long> orderReplacedIn = new HashMap<>();
 
@@ -133,7 +140,10 @@ public final class CallInvariants {
     cancelled.add(id);
   }
 
-  /** Checks that a call or run which was confirmed has a run. */
+  /**
+   * Checks that a job run was committed for the request with this id, which the API has just
+   * reported as successful.
+   */
   void confirmed(String id) {
     if (!runs.containsKey(id)) {
       breach.accept(AT_MOST_ONCE, "request " + id + " was confirmed without a run");
@@ -164,14 +174,20 @@ public final class CallInvariants {
     }
   }
 
-  /** Returns the listener for a watch of the orders that begins now. */
+  /**
+   * Creates the listener for a watch on the {@code order} records. The listener assumes that the
+   * watch starts at the current revision.
+   */
   Watch newWatch() {
     Watch watch = new Watch();
     watches.add(watch);
     return watch;
   }
 
-  /** Checks what one watch reports. */
+  /**
+   * A listener that checks the notifications of one watch on the {@code order} records. The watch
+   * must not report a value that was replaced before the watch began, and must not skip a removal.
+   */
   final class Watch implements BiConsumer<String, Optional<String>> {
     private final long began = revision;
     private final Map<String, String> orders = new HashMap<>();

@@ -31,7 +31,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The programs of the simulator's story about calls. They report to {@link CallInvariants}. */
+/**
+ * The simulated client programs of the simulator's {@code calls} scenario. They use the Java API on
+ * each manager, and report their observations to {@link CallInvariants}.
+ */
 public final class StoryCallers implements SimulatedCallers {
   static final String ORDER = "order";
   static final String LINE = "line";
@@ -42,7 +45,10 @@ public final class StoryCallers implements SimulatedCallers {
   private static final String THE_ORDER = "o";
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(5);
 
-  /** Claims whose numbers differ by less are likely to be rivals. */
+  /**
+   * The number of consecutive action numbers that map to the same claimed name. Claims that are
+   * made at about the same time are therefore likely to compete for one name.
+   */
   private static final int CLAIMS_PER_NAME = 8;
 
   private final Time time;
@@ -50,9 +56,11 @@ public final class StoryCallers implements SimulatedCallers {
   private final Function<ReplicaBackend, StateAccess> access;
 
   /**
-   * Creates the callers of one swarm.
+   * Creates the client programs for one simulated swarm.
    *
-   * @param access gives a program its access to a manager; tests plant defects here
+   * @param breach receives the name and a description of each violated invariant
+   * @param access creates the object through which a program accesses its manager's state. Tests
+   *     use this function to inject defects
    */
   public StoryCallers(
       Time time, BiConsumer<String, String> breach, Function<ReplicaBackend, StateAccess> access) {
@@ -98,7 +106,11 @@ public final class StoryCallers implements SimulatedCallers {
     private final Loop loop = time.newLoop("caller");
     private final Host host;
 
-    /** A review makes a follower catch up, so only the claims have a hook. */
+    /**
+     * A second API host that has an admission hook, and is used only for {@code CLAIM} actions. The
+     * other actions avoid the hook, because running a hook makes a follower catch up with the
+     * leader.
+     */
     private final Host hooked;
 
     private final RecordsApi<String> orders;
@@ -177,7 +189,10 @@ public final class StoryCallers implements SimulatedCallers {
               });
     }
 
-    /** A leader's write is in its log at once, so only a follower can take a write back. */
+    /**
+     * Starts a write and cancels it after one second. Does nothing on the leader, because the
+     * leader appends a write to its log immediately and cannot withdraw it.
+     */
     private void cancelWrite(String id) {
       if (!host.state().isLeading()) {
         CompletableFuture<Long> write =

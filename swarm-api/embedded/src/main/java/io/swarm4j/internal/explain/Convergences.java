@@ -358,7 +358,11 @@ public record Convergences(
         problemsAndRemarks(service, verdict.standing() == Standing.REACHED));
   }
 
-  /** Warnings come last, and never pass for the only reason why a service has not converged. */
+  /**
+   * Returns the problems of a service, followed by a warning if two of its tasks could write to the
+   * same volume. The warning is omitted if the service has not converged and has no other problem,
+   * because it would then look like the cause.
+   */
   private List<Problem> problemsAndRemarks(Service service, boolean converged) {
     List<Problem> all = new ArrayList<>(converged ? remarks(service) : problems(service));
     String writers = SecondWriters.warning(service.spec());

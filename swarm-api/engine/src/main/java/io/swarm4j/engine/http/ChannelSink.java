@@ -18,22 +18,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A stream to a client, in chunks of HTTP or as it is.
+ * A {@link Sink} that writes to a Netty channel, either as HTTP chunks or as raw bytes.
  *
- * <p>The channel gets one small batch of writes at a time, and the rest waits here as plain arrays.
- * TLS allocates a buffer of 16 KiB for each flush, so short lines that waited in the channel would
- * occupy a hundred times their size.
+ * <p>Writes are queued in this object as plain byte arrays, and are passed to the channel in small
+ * batches, one batch at a time. This saves memory, because TLS allocates a 16 KiB buffer for each
+ * flush. Short lines that were queued in the channel would occupy a hundred times their size.
  */
 @SuppressWarnings(
     "FutureReturnValueIgnored") // Closing the channel, now or later, needs no handling.
 final class ChannelSink implements Sink {
-  /** A source is asked to wait from this many queued bytes on, until few are left. */
+  /**
+   * The number of queued bytes above which the producer is asked to pause. The producer may resume
+   * when the queue has shrunk to {@link #LOW_WATER}.
+   */
   private static final int HIGH_WATER = 128 << 10;
 
   private static final int LOW_WATER = 32 << 10;
   private static final int BATCH_BYTES = 32 << 10;
 
-  /** What a write counts for the limits above beside its bytes. */
+  /**
+   * The overhead, in bytes, that is added to the length of each write when the size of the queue or
+   * of a batch is computed.
+   */
   private static final int WRITE_BYTES = 128;
 
   private final Channel channel;
@@ -48,17 +54,23 @@ final class ChannelSink implements Sink {
   private final List<Runnable> whenEnded = new ArrayList<>();
   private volatile boolean ended;
 
-  /** Whether the end of the stream follows the queued writes. Used on the channel's thread. */
+  /**
+   * Whether the stream is to be ended once all queued writes have been sent. Accessed only on the
+   * channel's event loop.
+   */
   private boolean ending;
 
-  /** Whether the end of the stream was written. Used on the channel's thread. */
+  /**
+   * Whether the end of the stream has been written to the channel. Accessed only on the channel's
+   * event loop.
+   */
   private boolean finished;
 
   /**
-   * A sink.
+   * Creates a sink for a client's channel.
    *
-   * @param chunks whether bytes are wrapped in HTTP chunks
-   * @param afterEnd called on the channel's thread when the stream has ended gracefully
+   * @param chunks whether to wrap the bytes in HTTP chunks
+   * @param afterEnd runs on the channel's event loop after the stream has ended gracefully
    */
   ChannelSink(Channel channel, boolean chunks, Runnable afterEnd) {
     this.channel = channel;
@@ -89,7 +101,10 @@ final class ChannelSink implements Sink {
     }
   }
 
-  /** Writes the next batch. Each write stays a chunk of its own, because clients parse by chunk. */
+  /**
+   * Passes the next batch of queued writes to the channel. The writes are not merged into one HTTP
+   * chunk, because clients parse each chunk separately.
+   */
   private void sendBatch() {
     ChannelFuture last = null;
     long bytes = 0;
@@ -208,7 +223,8 @@ final class ChannelSink implements Sink {
   @Override
   public void abort() {
     if (channel.eventLoop().inEventLoop() && sending.get()) {
-      channel.eventLoop().execute(this::close); // after the batch that is about to be written
+      // Defers the close, so that the batch of writes that is already scheduled is sent first.
+      channel.eventLoop().execute(this::close);
     } else {
       close();
     }

@@ -191,7 +191,10 @@ public final class HttpServer implements AutoCloseable {
                 share));
   }
 
-  /** Counts a connection in the service's budget. Returns null if the service has no budget. */
+  /**
+   * Registers a new connection with the service's limits on client connections, and returns the
+   * connection's accounting entry. Returns null if the service is not a {@link BudgetedService}.
+   */
   private ClientConnections.@Nullable Connection count(Channel channel) {
     if (!(service instanceof BudgetedService budgeted)) {
       return null;

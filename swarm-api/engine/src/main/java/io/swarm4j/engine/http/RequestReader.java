@@ -71,7 +71,10 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private final Outlet outlet;
   private final boolean local;
 
-  /** The connection's share in the budget, or null if the service has no budget. */
+  /**
+   * The entry that counts this connection and its uploads against the limits for clients, or null
+   * if the service has no such limits.
+   */
   private final ClientConnections.@Nullable Connection share;
 
   private @Nullable HttpRequest head;

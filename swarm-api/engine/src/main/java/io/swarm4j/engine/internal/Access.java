@@ -62,12 +62,15 @@ public record Access(
     return seat instanceof ScopeSeat;
   }
 
-  /** Returns how the tenant of a named scope reaches registries, or null for any other caller. */
+  /**
+   * Returns the object that contacts image registries on behalf of the calling tenant, or null if
+   * the caller is an operator or belongs to the default scope.
+   */
   public @Nullable TenantRegistries registries() {
     return seat instanceof ScopeSeat tenant ? tenant.registries() : null;
   }
 
-  /** On whose behalf the current request reaches into a task. */
+  /** Returns the caller name under which an exec or attach of the current request is recorded. */
   public String actor() {
     return namesCallers ? Actor.current() : "engine api";
   }

@@ -57,7 +57,10 @@ final class ProcessCommands implements CommandRunner {
     return text.length() <= MAX_COMPLAINT ? text : text.substring(0, MAX_COMPLAINT) + " …";
   }
 
-  /** Returns the remedy for the error number that the JDK writes into its message. */
+  /**
+   * Returns advice for the user on how to fix a failure to start a process. The advice depends on
+   * the {@code errno} value that the JDK includes in the exception's message.
+   */
   static String remedy(IOException failure) {
     String message = String.valueOf(failure.getMessage());
     if (message.matches("(?s).*(error[=:] ?2[34]\\b|Too many open files).*")) {

@@ -5,20 +5,30 @@ import io.swarm4j.engine.http.Response;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A service of an {@code HttpServer} whose clients are subject to a {@link ClientBudget}. */
+/**
+ * A request handler for an {@code HttpServer} that limits the connections and memory of its clients
+ * according to a {@link ClientBudget}.
+ */
 public interface BudgetedService extends Function<Request, CompletionStage<Response>> {
-  /** Returns the accounts in which the server counts its connections. */
+  /** Returns the tracker with which the server must register each connection that it accepts. */
   ClientConnections connections();
 
   /**
-   * Checks whether the head of a request proves that it comes from the operator. Does not block.
+   * Checks whether a request is known to come from an operator before its body has been read. This
+   * method does not block.
    */
   boolean isOperator(Request head);
 
-  /** Answers a request, and assigns its connection to the caller's scope. */
+  /**
+   * Handles a request, and counts the request's connection against the limits of the caller's
+   * scope.
+   */
   CompletionStage<Response> answer(Request request, ClientConnections.Connection connection);
 
-  /** Answers a request that came on no connection of the server. */
+  /**
+   * Handles a request that did not arrive on one of the server's connections. The request is
+   * counted as a connection of its own until its response is available.
+   */
   @Override
   default CompletionStage<Response> apply(Request request) {
     ClientConnections.Connection connection = connections().accept("", () -> {});

@@ -7,19 +7,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The resources that all clients except the operator may hold at one manager. Every limit follows
- * from the size of the heap and from the limit on open files. The rest of both is the reserve for
- * the swarm's state, the sessions of nodes and the operator.
+ * The limits on the resources that the clients of the Engine API may use on one manager. Operators
+ * are exempt. The limits are derived from the heap size and the limit on open files. The remaining
+ * heap and files are reserved for the swarm's state, the sessions of nodes, and operators.
  *
- * <p>{@link ClientConnections} enforces the limits on connections and uploads. The class {@code
- * Backlog} enforces the limit on buffered answers. When a limit is reached, both take from the
- * scope that holds the most, so a quiet scope is never locked out.
+ * <p>{@link ClientConnections} enforces the limits on connections and uploads, and {@code Backlog}
+ * enforces the limit on buffered responses. When a limit is reached, both classes close connections
+ * of the scope that uses the most, so a scope with little traffic is never locked out.
  *
- * @param connections the most connections of all scopes and of clients that are not identified yet
- * @param connectionsOfScope the most connections of one scope
- * @param streamsOfScope the most open requests and streams of one scope
- * @param uploadBytes the most bytes of large request bodies that are not answered yet
- * @param bufferedBytes the most heap that unread answers and the sources of streams may occupy
+ * @param connections the maximum total number of connections, including those of clients that have
+ *     not been authenticated yet
+ * @param connectionsOfScope the maximum number of connections of one scope
+ * @param streamsOfScope the maximum number of open requests and streams of one scope
+ * @param uploadBytes the maximum total size of the large request bodies whose requests have not
+ *     been answered yet
+ * @param bufferedBytes the maximum heap usage of responses that clients have not read yet,
+ *     including the buffers of the producers of streamed responses
  */
 public record ClientBudget(
     int connections,
@@ -27,18 +30,22 @@ public record ClientBudget(
     int streamsOfScope,
     long uploadBytes,
     long bufferedBytes) {
-  /** The heap of an idle TLS connection with its session, rounded up. */
+  /** The heap usage of an idle TLS connection and its session, in bytes, rounded up. */
   private static final long CONNECTION_BYTES = 32 << 10;
 
-  /** The least that a followed task log is charged. Each one may hold a socket to the engine. */
+  /**
+   * The minimum number of buffered bytes that is charged for following one task's log. Each
+   * followed log may hold a socket to the container engine, so this value converts the limit on
+   * open files into a limit on buffered bytes.
+   */
   private static final long BYTES_PER_FILE = 32 << 10;
 
   private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d{1,9}) ");
 
   /**
-   * Returns the budget of this process.
+   * Computes the client limits from this process's maximum heap size and its limit on open files.
    *
-   * @param allConnections the server's limit on connections, the operator's included
+   * @param allConnections the server's limit on all connections, including those of operators
    */
   public static ClientBudget ofThisProcess(int allConnections, long uploadBytes) {
     return of(Runtime.getRuntime().maxMemory(), openFileLimit(), allConnections, uploadBytes);
@@ -56,7 +63,10 @@ public record ClientBudget(
         Math.max(8 << 20, Math.min(heapBytes / 6, openFiles / 4 * BYTES_PER_FILE)));
   }
 
-  /** Reads the limit from {@code /proc}, which is much faster than loading the management API. */
+  /**
+   * Returns this process's limit on open files, or {@link Integer#MAX_VALUE} if it is unknown. The
+   * limit is read from {@code /proc}, which is much faster than loading the JDK's management API.
+   */
   private static int openFileLimit() {
     try {
       Matcher limit = OPEN_FILES.matcher(Files.readString(Path.of("/proc/self/limits")));

@@ -16,19 +16,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares the connections and the upload buffers of a {@link ClientBudget} among clients.
+ * Enforces the limits of a {@link ClientBudget} on client connections and on buffered request
+ * bodies.
  *
- * <p>A connection belongs to its remote address until a request on it has been authenticated, and
- * to that request's scope afterwards. The operator's connections leave the budget. When the budget
- * is used up, the owner that holds the most loses a connection. Thread-safe; connections are closed
- * outside the lock.
+ * <p>Each connection is charged to an owner. The owner is the client's IP address until a request
+ * on the connection has been authenticated, and the scope of that request afterwards. The
+ * connections of operators are not counted. When a total limit is exceeded, a connection of the
+ * owner that uses the most is closed.
+ *
+ * <p>This class is thread-safe. It closes connections without holding its lock.
  */
 public final class ClientConnections {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
   /**
-   * A scope at its limit gets a new connection in exchange for one that was idle for this long. A
-   * client that leaks connections faster is refused, which spares the manager the handshakes.
+   * How long a connection must have been idle before it is closed to make room for a new connection
+   * of the same scope. If a scope is at its limit and has no such connection, the new connection is
+   * rejected. This saves the manager the TLS handshakes of a client that leaks connections quickly.
    */
   private static final long FORGOTTEN_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -48,9 +52,10 @@ public final class ClientConnections {
   }
 
   /**
-   * Counts a connection that was just accepted, and closes another if the budget requires it.
+   * Registers a connection that the server has just accepted. If this exceeds the total limit, one
+   * connection of the address or scope with the most connections is closed.
    *
-   * @param closer closes the new connection; must not block
+   * @param closer closes the new connection, and must not block
    */
   public Connection accept(String address, Runnable closer) {
     Connection accepted = new Connection(closer);
@@ -67,7 +72,10 @@ public final class ClientConnections {
     return accepted;
   }
 
-  /** Returns the connection that was idle for the longest time, or else the newest one. */
+  /**
+   * Selects the connection to close. This is the connection that has been idle the longest or, if
+   * all are busy, the one whose request arrived last.
+   */
   private static Connection leastNeeded(Set<Connection> connections) {
     return connections.stream()
         .min(
@@ -102,11 +110,17 @@ public final class ClientConnections {
         .sum();
   }
 
-  /** The share of one connection in the budget. */
+  /**
+   * The accounting entry of one client connection. It tracks to whom the connection is charged,
+   * whether it is busy, and the size of its request body.
+   */
   public final class Connection {
     private final Runnable closer;
 
-    /** Null for a connection of the operator, and for a closed connection. */
+    /**
+     * The IP address or scope to which this connection is charged, or null if the connection
+     * belongs to an operator or is closed.
+     */
     private @Nullable String owner;
 
     private boolean closed;
@@ -131,7 +145,7 @@ public final class ClientConnections {
       }
     }
 
-    /** Takes the connection out of the budget. */
+    /** Marks this connection as an operator's, so that it no longer counts against any limit. */
     public void belongsToOperator() {
       synchronized (ClientConnections.this) {
         moveTo(null);
@@ -139,9 +153,11 @@ public final class ClientConnections {
     }
 
     /**
-     * Counts the connection for a scope.
+     * Charges this connection to a scope. If the scope then has too many connections, either this
+     * connection or one that has been idle for a long time is closed.
      *
-     * @return false if the connection is closed, for example because the scope has too many
+     * @return false if this connection is closed, for example because the scope has too many
+     *     connections
      */
     public boolean belongsTo(String scope) {
       String newOwner = "scope " + (scope.isEmpty() ? "(default)" : scope);
@@ -164,11 +180,12 @@ public final class ClientConnections {
     }
 
     /**
-     * Reserves room for a request body. If there is none, an unfinished upload of an owner that
-     * holds more is disconnected, so slow uploads cannot keep the room from other scopes.
+     * Reserves buffer space for the request body that this connection is receiving. If the space is
+     * exhausted, this method closes an unfinished upload of an address or scope that uses more
+     * space than this connection's owner. Slow uploads therefore cannot block other scopes.
      *
      * @param bytes the size of the body so far
-     * @return false if the request has to be refused
+     * @return false if the request must be rejected
      */
     public boolean upload(long bytes) {
       List<Connection> surplus = new ArrayList<>();
@@ -199,7 +216,9 @@ public final class ClientConnections {
       return fits;
     }
 
-    /** Notes that a whole request has arrived and is being answered. */
+    /**
+     * Marks this connection as busy, because a complete request has arrived and is being handled.
+     */
     public void busy() {
       synchronized (ClientConnections.this) {
         busy = true;
@@ -207,7 +226,10 @@ public final class ClientConnections {
       }
     }
 
-    /** Notes that the answer is complete, and releases the room of the request body. */
+    /**
+     * Marks this connection as idle because its response is complete, and releases the space that
+     * was reserved for the request body.
+     */
     public void idle() {
       synchronized (ClientConnections.this) {
         busy = false;
@@ -216,7 +238,10 @@ public final class ClientConnections {
       }
     }
 
-    /** Releases everything that the connection holds. Idempotent. */
+    /**
+     * Records that this connection is closed, so that neither it nor its request body counts
+     * against the limits any longer. This method is idempotent.
+     */
     public void closed() {
       synchronized (ClientConnections.this) {
         closed = true;

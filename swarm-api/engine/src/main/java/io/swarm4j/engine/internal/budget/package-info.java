@@ -1,4 +1,7 @@
-/** Bounds what the clients of the Engine API can make a manager hold. */
+/**
+ * Limits the connections and memory that the clients of the Engine API can use on a manager. Start
+ * with {@code ClientBudget}.
+ */
 @NullMarked
 package io.swarm4j.engine.internal.budget;
 

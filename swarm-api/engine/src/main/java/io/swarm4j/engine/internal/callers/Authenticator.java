@@ -165,12 +165,17 @@ public record Authenticator(
     return new ApiException(401, why);
   }
 
-  /** Checks whether the way on which a request came proves that its client is an operator. */
+  /**
+   * Checks whether a request's client is an operator by virtue of its connection, such as the Unix
+   * socket, so that no credential has to be verified.
+   */
   public boolean needsNoCredential(Request head) {
     try {
       return credential(head) == null;
     } catch (ApiException unknown) {
-      return false; // the client gets this error when the request is answered
+      // The authentication error is raised again when the request is handled, and is sent to the
+      // client then.
+      return false;
     }
   }
 }

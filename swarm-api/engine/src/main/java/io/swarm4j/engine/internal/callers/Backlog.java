@@ -53,7 +53,10 @@ final class Backlog {
    */
   private static final long STALLED = Duration.ofSeconds(1).toNanos();
 
-  /** The buffers of a source fill without any write, so they are measured at this interval. */
+  /**
+   * The interval at which the buffers of stream producers are measured. They must be polled,
+   * because they can grow without any write to the connection.
+   */
   private static final Duration POLL = Duration.ofMillis(100);
 
   private record Write(int bytes, long at) {}
@@ -77,7 +80,10 @@ final class Backlog {
 
   private long warned;
 
-  /** The streams whose sources report the size of their buffers. */
+  /**
+   * The connections whose stream producers report their own buffer sizes. These sizes are polled
+   * periodically.
+   */
   private final Set<Connection> polled = new LinkedHashSet<>();
 
   private boolean polling;
@@ -115,7 +121,10 @@ final class Backlog {
     return response;
   }
 
-  /** Returns a stream that also counts the buffers of its source, for as long as it is open. */
+  /**
+   * Wraps a streamed response so that both its unread bytes and the buffers of its producer count
+   * against the limit on buffered bytes. The producer's buffers are polled until the stream ends.
+   */
   Response count(String scope, Response stream, HeapUse source) {
     Response.Streamed streamed = (Response.Streamed) stream;
     return new Response.Streamed(
@@ -154,7 +163,11 @@ final class Backlog {
     cut.forEach(Sink::abort);
   }
 
-  /** Returns the connections to abort, which must happen outside the lock. */
+  /**
+   * Records a write to a connection, and selects the connections that must be closed to get back
+   * within the limit on buffered bytes. The caller must abort the returned connections without
+   * holding the lock.
+   */
   private synchronized List<Connection> makeRoom(Connection grown, int written) {
     long now = loop.nanoTime();
     grown.active = now;
@@ -170,8 +183,10 @@ final class Backlog {
   }
 
   /**
-   * Checks whether a connection has to go. A single answer may exceed the limit, because it exists
-   * already. A single source may not grow far beyond it.
+   * Checks whether a connection must be closed because too many bytes are buffered. If only one
+   * connection has buffered bytes, it may exceed the limit, because its response is already in
+   * memory. However, if that connection's producer is in {@link #polled}, its buffers can keep
+   * growing, so it is closed above twice the limit.
    */
   private boolean isOverLimit() {
     return total > limit

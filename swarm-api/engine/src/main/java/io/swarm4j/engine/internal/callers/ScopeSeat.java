@@ -10,10 +10,11 @@ import io.swarm4j.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the routes get in place of their node when they serve a tenant: a manager that is no node of
- * the swarm, and has the confined API of one scope and nothing else.
+ * A virtual node for the routes that serve a tenant. It acts as a manager but is not a node of the
+ * swarm, and it exposes only the {@code Swarm} that is confined to the tenant's scope.
  *
- * @param registries how the tenant reaches registries; null for callers of the default scope
+ * @param registries contacts image registries on behalf of the tenant, or null for callers in the
+ *     default scope
  */
 public record ScopeSeat(Swarm swarm, @Nullable TenantRegistries registries) implements NodeSeat {
 

@@ -11,12 +11,16 @@ import io.swarm4j.store.internal.ScopePolicies;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks registries on behalf of one tenant. This is the only use that a tenant has of a manager's
- * engine. The node's own logins are never used, and only the registries of images that the scope's
- * policy allows are contacted.
+ * Contacts image registries on behalf of one tenant, to resolve tags and to verify logins. This is
+ * the only way in which a tenant can use a manager's container engine. The node's own registry
+ * credentials are never used, and a registry is contacted only if the scope's policy allows images
+ * from it.
  */
 public final class TenantRegistries {
-  /** An empty JSON object. Without any login, the resolver would use that of the node. */
+  /**
+   * The Base64 encoding of an empty JSON object, which stands for anonymous access. It is passed
+   * instead of null credentials, for which the resolver would use the node's own credentials.
+   */
   private static final String ANONYMOUS = "e30=";
 
   private final Swarm operator;
@@ -30,9 +34,10 @@ public final class TenantRegistries {
   }
 
   /**
-   * Returns the resolver for an image.
+   * Returns the resolver with which this tenant may look up the digest of an image.
    *
-   * @throws ApiException 403 if the scope's policy does not allow the question
+   * @throws ApiException 403 if the scope's policy disables registry lookups or does not allow the
+   *     image, or 400 if the image reference is invalid
    */
   public ImageResolver resolver(String image) {
     View whole = Access.host(operator).known();
@@ -50,7 +55,10 @@ public final class TenantRegistries {
     return (name, login) -> resolver.resolve(name, login == null ? ANONYMOUS : login);
   }
 
-  /** Returns the engine that may check a login for a registry, or null if none may. */
+  /**
+   * Returns the container engine that verifies this tenant's credentials for a registry. Returns
+   * null if there is no engine, or if the scope's policy does not allow contacting that registry.
+   */
   public @Nullable LocalEngine engineFor(String registry) {
     View whole = Access.host(operator).known();
     return ScopePolicies.checksImages(whole, scope)

@@ -198,9 +198,10 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     }
 
     /**
-     * Counts a request, and returns how long it has to wait. The default scope has no limit.
+     * Charges a request to the scope's rate limit, and returns how long the request must be
+     * delayed. The default scope has no rate limit.
      *
-     * @throws ApiException 429
+     * @throws ApiException 429 if the request has a large body and would be delayed for too long
      */
     Duration delay(Request request, long now) {
       Duration delay = id == null ? Duration.ZERO : rate.acquire(now);

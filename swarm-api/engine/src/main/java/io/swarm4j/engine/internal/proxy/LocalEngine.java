@@ -277,12 +277,15 @@ public final class LocalEngine implements AutoCloseable {
     return client.ask(call.request().method(), target(call), headers, call.request().body());
   }
 
-  /** Has the engine check a login with its registry. The engine does not store the login. */
+  /**
+   * Asks the container engine to verify registry credentials with their registry. The engine does
+   * not store the credentials.
+   */
   public CompletionStage<Response.Whole> login(byte[] json) {
     return client.ask("POST", "/auth", json);
   }
 
-  /** Whether a request has failed because its answer took too long. */
+  /** Returns whether a request to the engine failed because of a read timeout. */
   public static boolean isLate(Throwable failure) {
     return Waiting.cause(failure).getCause() instanceof ReadTimeoutException;
   }

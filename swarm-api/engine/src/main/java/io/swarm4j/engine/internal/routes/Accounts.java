@@ -17,7 +17,10 @@ import java.util.List;
 final class Accounts {
   private Accounts() {}
 
-  /** Returns a line for each node and service. The operator gets the services of all scopes. */
+  /**
+   * Returns a one-line status report for each node and service. Operators get reports about the
+   * services of all scopes, and tenants get no reports about nodes.
+   */
   static String ofAll(Access access) {
     Swarm swarm = visible(access);
     View view = swarm.view();
@@ -37,9 +40,10 @@ final class Accounts {
   }
 
   /**
-   * Returns a line for each node, service or task with a name, id or unique id prefix. A slot such
-   * as {@code web.1} stands for its newest task. The operator names a tenant's service with its
-   * scope, as in {@code acme/web}.
+   * Returns a one-line status report for each node, service or task that matches a name, an id, or
+   * an id prefix of at least 12 characters. A slot name such as {@code web.1} matches the slot's
+   * newest task. An operator refers to a tenant's service by prefixing its scope, as in {@code
+   * acme/web}.
    */
   static String of(Access access, String name) {
     Swarm swarm = visible(access);
@@ -70,7 +74,10 @@ final class Accounts {
     return text(lines);
   }
 
-  /** Returns the API whose view has everything that the caller may see. */
+  /**
+   * Returns the {@code Swarm} that shows everything that the caller may see. A tenant sees its own
+   * scope, and an operator sees all scopes.
+   */
   private static Swarm visible(Access access) {
     return access.isTenant() ? access.swarm() : Access.allScopes(access.swarm());
   }

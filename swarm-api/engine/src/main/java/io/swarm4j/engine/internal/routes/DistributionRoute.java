@@ -63,7 +63,11 @@ record DistributionRoute(Access access) {
     return access.swarm().imageResolver();
   }
 
-  /** Some registries hide private images, and engines tell some refusals as their own failure. */
+  /**
+   * Returns whether a failed lookup may be due to missing credentials. Any status below 500 counts,
+   * because some registries report private images as not found. A server error counts if its
+   * message mentions authorization, because engines report some denials that way.
+   */
   private static boolean isDenial(Response.Whole answer) {
     return answer.status() < 500
         || Json.object(answer.body())

@@ -129,7 +129,10 @@ public final class LogRoutes {
         new ReadingSource(reading));
   }
 
-  /** Starts a reading for a client, and reports the heap that the reading occupies. */
+  /**
+   * The body of a streamed log response. It opens the log subscription when the response starts,
+   * closes it when the response ends, and reports the subscription's heap usage.
+   */
   private static final class ReadingSource implements Response.Source, HeapUse {
     private final Function<Sink, AutoCloseable> reading;
     private volatile @Nullable AutoCloseable open;

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code docker login} where the node's engine does not answer it directly. The client
- * stores a login only after a successful answer, and needs it for {@code --with-registry-auth}. A
- * login that cannot be checked is therefore accepted, with a status that says so.
+ * Serves {@code docker login} for requests that are not forwarded to the node's container engine.
+ *
+ * <p>The Docker CLI stores credentials only after a successful response, and needs them for {@code
+ * --with-registry-auth}. Credentials that cannot be verified are therefore accepted, and the status
+ * message says that they were not checked.
  */
 record LoginRoute(Access access) {
   private static final Pattern REFUSED =
@@ -31,7 +33,9 @@ record LoginRoute(Access access) {
     if (registries == null) {
       return CompletableFuture.completedFuture(unchecked("this endpoint asks no registry"));
     }
-    // Only known fields are passed on, because an engine matches their names in any case.
+    // Copies only the known fields, under their lower-case names. The engine ignores the case of
+    // field names, so it could otherwise read a different registry address than the one that is
+    // checked below.
     ObjectNode given = Json.object(call.request().body());
     ObjectNode login = Json.object();
     for (String field :

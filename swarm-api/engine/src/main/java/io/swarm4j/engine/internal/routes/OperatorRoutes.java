@@ -116,7 +116,10 @@ public final class OperatorRoutes {
         .toList();
   }
 
-  /** Returns the tasks that wait for a volume on a node that is no longer in the swarm. */
+  /**
+   * Returns a message for each task that waits for a volume on a node that has been removed from
+   * the swarm.
+   */
   private static List<String> missingData(View view) {
     return view.tasks().stream()
         .filter(task -> task.isDesiredAlive() && !VolumeHomes.removedHome(view, task).isEmpty())
