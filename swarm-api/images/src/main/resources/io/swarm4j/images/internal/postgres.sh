@@ -111,6 +111,9 @@ initialize() {
 }
 
 # Unlike the image, never serve a database whose scripts have not all run.
-if [ -e "$PGDATA/unfinished" ]; then find "$PGDATA/" ${wal:+"$wal/"} -mindepth 1 -delete; fi
+if [ -e "$PGDATA/unfinished" ]; then
+  [ ! -L "$PGDATA/pg_wal" ] || [ ! -d "$PGDATA/pg_wal" ] || find "$PGDATA/pg_wal/" -mindepth 1 -delete
+  find "$PGDATA/" -mindepth 1 -delete
+fi
 [ -s "$PGDATA/PG_VERSION" ] || initialize "$@"
 exec_with_ports -p $as_user postgres "$@" -c listen_addresses="$(echo "$SWARM_TASK_ADDRESSES" | tr ' ' ,)" -k "$TMPDIR"
