@@ -1160,7 +1160,12 @@ public final class Swarm implements AutoCloseable {
               .nodes(nodes)
               .images(images.build())
               .runtimeOf(runtimeOf)
-              .addedRuntimes(programs.addedTo(addedRuntimes, images.build(), dataDirectory))
+              .addedRuntimes(
+                  programs.addedTo(
+                      addedRuntimes,
+                      runtime != null || !runtimeOf.isEmpty(),
+                      images.build(),
+                      dataDirectory))
               .cluster(cluster)
               .placement(placement)
               .network(network && time instanceof RealTime)

@@ -190,4 +190,14 @@ class ComposeProjectTest {
                 LIMIT))
         .isTrue();
   }
+
+  @SwarmTest(
+      kind = IN_JVM,
+      stack = "derived.yml",
+      awaitSeconds = 300,
+      images = @Image(name = "example/derived", standIn = "example/store:7"))
+  void aDerivedImageRunsTheProgramOfAStandInWithItsPorts(Swarm swarm) {
+    assertThat(swarm.services().tasks("derived_store").get(0).status().container().exposedPorts())
+        .containsExactly(7071);
+  }
 }

@@ -14,6 +14,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,14 @@ import org.jspecify.annotations.Nullable;
 public final class ProgramImages {
   private static final Pattern MIRROR =
       Pattern.compile("^(.*/library/|[^/]*[.:][^/]*/(.*/)?(?=[^/]+/[^/]+$))");
+
+  /**
+   * The images for which version 0.4.0 had no stand-in. A program of that version may run them as
+   * containers, so they get no stand-in by default if the builder has another runtime.
+   */
+  private static final Pattern SINCE_0_5 =
+      Pattern.compile(
+          "(mysql|mariadb|rabbitmq):.*|[^/]*[.:][^/]*/(.*/)?(library|apache|confluentinc|valkey)/.*");
 
   private final Map<String, ProgramSpec> programs = new TreeMap<>();
   private final Set<String> forStandIns = new TreeSet<>();
@@ -151,7 +160,12 @@ public final class ProgramImages {
   }
 
   private static Optional<ProgramSpec> standIn(String repository, String tag) {
-    for (StandIn standIn : ServiceLoader.load(StandIn.class)) {
+    List<StandIn> standIns = new ArrayList<>();
+    ServiceLoader.load(StandIn.class).forEach(standIns::add);
+    // The user's own stand-ins come first, wherever they are on the class path.
+    standIns.sort(
+        Comparator.comparing(each -> each.getClass().getName().startsWith("io.swarm4j.images.")));
+    for (StandIn standIn : standIns) {
       try {
         Optional<Program> found = standIn.programFor(repository, tag);
         if (found.isPresent()) {
@@ -171,15 +185,21 @@ public final class ProgramImages {
    * the front. That factory runs the registered programs, and the installed programs that stand in
    * for container images. It is omitted if there are no such programs.
    *
+   * @param ownRuntime whether the builder was given a runtime in place of the default one
    * @param others the node's Java images, whose names must differ from the programs' names
    * @param dataDirectory the data directory of the swarm or node, or null if nothing is persisted
    */
   public List<RuntimeFactory> addedTo(
-      List<RuntimeFactory> added, JvmImages others, @Nullable Path dataDirectory) {
+      List<RuntimeFactory> added,
+      boolean ownRuntime,
+      JvmImages others,
+      @Nullable Path dataDirectory) {
     List<RuntimeFactory> all = new ArrayList<>(added);
     Map<String, ProgramSpec> images = new TreeMap<>(programs);
     for (String image : forStandIns) {
-      if (!images.containsKey(image) && !others.names().contains(image)) {
+      boolean leftToRuntime =
+          (ownRuntime || !added.isEmpty()) && SINCE_0_5.matcher(image).matches();
+      if (!images.containsKey(image) && !others.names().contains(image) && !leftToRuntime) {
         standIn(image).ifPresent(program -> images.put(image, program));
       }
     }

@@ -632,7 +632,7 @@ public final class SwarmNodeBuilder {
     RuntimeFactory factory =
         NodeRuntimes.of(
             runtime != null ? runtime : NodeRuntimes.inJvm(images, "swarm-"),
-            programs.addedTo(addedRuntimes, images, directory));
+            programs.addedTo(addedRuntimes, runtime != null, images, directory));
     return new NodeSettings(
         directory,
         name,

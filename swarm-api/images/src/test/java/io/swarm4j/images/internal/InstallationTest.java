@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Program;
 import io.swarm4j.StandIn;
+import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.ProgramImages;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -43,5 +48,16 @@ class InstallationTest {
     }
     assertThatThrownBy(() -> Program.standIn("registry.example.com/shop/postgres"))
         .hasMessageContaining("no stand-in knows the image");
+  }
+
+  @Test
+  void anotherRuntimeKeepsTheImagesThatItRanBeforeTheyHadAStandIn() {
+    Stack stack =
+        ComposeFile.read("compose.yml", "services: {db: {image: mysql}}", ComposeOptions.of("s"));
+    ProgramImages programs = new ProgramImages();
+    programs.addStandIns(stack);
+
+    assertThat(programs.addedTo(List.of(), false, JvmImages.NONE, null)).hasSize(1);
+    assertThat(programs.addedTo(List.of(), true, JvmImages.NONE, null)).isEmpty();
   }
 }
