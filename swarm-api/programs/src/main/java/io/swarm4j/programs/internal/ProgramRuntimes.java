@@ -51,6 +51,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private final MountPoints mountPoints = new MountPoints();
   private @Nullable Path temporary;
   private @Nullable SlotDisks disks;
+  private @Nullable Thread agentBuilder;
 
   /**
    * The data folder of the first node for which a runtime was created. Services with Docker Compose
@@ -73,6 +74,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
             "virtual",
             "real time, because operating system processes cannot run on virtual time")
         .orThrow();
+    prepareAgent(time);
     Path root = root();
     Path folder = root.resolve("node-" + URLEncoder.encode(node.name(), StandardCharsets.UTF_8));
     return ProcessRuntime.builder(time, folder)
@@ -84,6 +86,26 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private synchronized Path first(Path folder) {
     first = Objects.requireNonNullElse(first, folder.toAbsolutePath());
     return first;
+  }
+
+  /** Builds the Java agent while the swarm starts, so that the first Java task need not wait. */
+  private synchronized void prepareAgent(Time time) {
+    if (agentBuilder == null
+        && programs.values().stream()
+            .anyMatch(
+                program ->
+                    program.kind() != ProgramSpec.Kind.COMMAND && program.javaHome() == null)) {
+      agentBuilder = time.newThreads("swarm-program-agent").newThread(ProgramRuntimes::buildAgent);
+      agentBuilder.start();
+    }
+  }
+
+  private static void buildAgent() {
+    try {
+      AgentJars.forJdk(JavaCommand.OWN_HOME);
+    } catch (IOException unsupported) {
+      LOG.debug("the Java agent cannot be built; each Java task will report that", unsupported);
+    }
   }
 
   private synchronized SlotDisks disks() {
@@ -133,6 +155,13 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
 
   @Override
   public synchronized void close() {
+    try {
+      if (agentBuilder != null) {
+        agentBuilder.join();
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
     if (temporary != null) {
       try {
         Folders.delete(temporary);
