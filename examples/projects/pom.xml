@@ -22,5 +22,6 @@
     <module>services</module>
     <module>platform</module>
     <module>payments</module>
+    <module>accounts</module>
   </modules>
 </project>

@@ -1,0 +1,1 @@
+CREATE TABLE deposits (account text NOT NULL, amount int NOT NULL);
