@@ -44,7 +44,9 @@ public interface Faults {
    * connection.
    *
    * <pre>{@code
-   * try (var cut = faults.between(Faults.APPLICATION, "postgres").partition()) { ... }
+   * try (var cut = swarm.faults().between(Faults.APPLICATION, "postgres").partition()) {
+   *   // Calls from the test to PostgreSQL hang until their timeout.
+   * }
    * }</pre>
    *
    * <p>The other side of the fault must publish a port. Otherwise the fault is refused.

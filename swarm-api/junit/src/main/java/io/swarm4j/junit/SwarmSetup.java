@@ -43,10 +43,10 @@ public interface SwarmSetup {
    * implementation returns none.
    *
    * <pre>{@code
-   * public Map<String, InetSocketAddress> externalServers() {
-   *   MONGO.start();
-   *   return Map.of(
-   *       "mongo:27017", new InetSocketAddress(MONGO.getHost(), MONGO.getMappedPort(27017)));
+   * class LocalMongo implements SwarmSetup {
+   *   public Map<String, InetSocketAddress> externalServers() {
+   *     return Map.of("mongo:27017", new InetSocketAddress("localhost", 32768));
+   *   }
    * }
    * }</pre>
    *

@@ -184,7 +184,11 @@ public @interface SwarmTest {
    * normally after the test instance was created. They are restored after the tests.
    *
    * <pre>
-   * properties = "spring.datasource.url=jdbc:postgresql://localhost:${postgres:5432}/shop"
+   * &#64;SwarmTest(
+   *     kind = SwarmTest.Kind.IN_JVM,
+   *     stack = "compose.yml",
+   *     properties = "spring.datasource.url=jdbc:postgresql://localhost:${postgres:5432}/shop")
+   * class ShopTest {}
    * </pre>
    *
    * <p>{@code ${SERVICE:PORT}} stands for the port of localhost that leads to that port of the
