@@ -146,6 +146,7 @@ public interface Faults {
    * start with an empty disk. That includes the content of the named volumes that the tasks can
    * write to, even if other services share them. Bind mounts are never touched.
    *
+   * @param name the name of the service or slot
    * @throws io.swarm4j.model.ConflictException if no task runs, or if a task is not a {@link
    *     Program}
    * @since 0.5.0
@@ -155,9 +156,14 @@ public interface Faults {
   }
 
   /**
-   * Simulates a power failure of a node. The node's tasks are killed, and their peers receive no
-   * response. Ending the fault starts the node again, and waits until the node is ready if it can
-   * reach the managers.
+   * Simulates a power failure of a node. The node's tasks disappear, and their peers receive no
+   * response. Closing the fault starts the node again and, if the node can reach the managers,
+   * waits until the node is ready.
+   *
+   * @param node the host name of the node
+   * @return the fault, which powers the node on when it is closed
+   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a service or slot
+   * @throws io.swarm4j.model.ConflictException if the node is not running
    */
   Active powerOff(String node);
 
@@ -209,6 +215,7 @@ public interface Faults {
    * oldest first. This usually means that the test has named the wrong nodes or services as the
    * fault's two sides. The messages are also logged as warnings.
    *
+   * @return the messages
    * @since 0.5.0
    */
   default List<String> warnings() {

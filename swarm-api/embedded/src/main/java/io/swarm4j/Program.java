@@ -122,6 +122,8 @@ public final class Program {
    *
    * <p>If the server is not installed, the tasks fail with a message that says how to install it.
    *
+   * @param image an image that has a stand-in, such as {@code postgres:16}
+   * @return the stand-in's program
    * @throws io.swarm4j.model.NotFoundException if no stand-in on the class path knows the image
    * @since 0.5.0
    */
@@ -139,8 +141,11 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program with default arguments, which are used for services that do not
-   * specify their own.
+   * Returns a copy of this program with default arguments, which apply to services that specify no
+   * arguments.
+   *
+   * @param args the default arguments
+   * @return the modified copy
    */
   public Program withArgs(String... args) {
     return new Program(spec.withArgs(List.of(args)));
@@ -224,6 +229,7 @@ public final class Program {
    * starts, because both use the same folder.
    *
    * @param path the absolute path that the folder has in the image, such as {@code /data}
+   * @return the modified copy
    * @throws io.swarm4j.model.InvalidSpecException if the path is not absolute and normalized
    * @since 0.5.0
    */
@@ -250,6 +256,8 @@ public final class Program {
    * that its arguments and variables mention. Passing true disables that assumption. A connection
    * that the program has actually opened still causes the rejection.
    *
+   * @param serverOnly true if the program opens no connections
+   * @return the modified copy
    * @since 0.5.0
    */
   public Program withServerOnly(boolean serverOnly) {
@@ -268,6 +276,8 @@ public final class Program {
    *
    * <p>The function must be thread-safe. If it throws an exception, the task fails.
    *
+   * @param adaptation the function that returns the program for a service
+   * @return the modified copy
    * @since 0.5.0
    */
   public Program withAdaptation(BiFunction<Program, Map<String, String>, Program> adaptation) {
@@ -283,8 +293,12 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program with the signal that asks it to stop. The signal is used for
-   * services that do not specify their own. The default is SIGTERM.
+   * Returns a copy of this program with a different stop signal, which applies to services that
+   * specify none. The default is {@code SIGTERM}.
+   *
+   * @param signal the name of the signal that asks the program to exit, such as {@code SIGINT}
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if the signal is invalid
    */
   public Program withStopSignal(String signal) {
     ContainerSpec.of("program").withStopSignal(signal); // This call only validates the signal.

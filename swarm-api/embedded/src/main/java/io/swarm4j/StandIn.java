@@ -45,6 +45,8 @@ public interface StandIn {
    * Returns the first version number, such as {@code 1.6.18}, that a program prints for {@code
    * --version}. The result is cached.
    *
+   * @param program the executable file
+   * @return the version number
    * @throws io.swarm4j.model.UnavailableException if the program cannot be run or prints no version
    * @since 0.5.0
    */
@@ -56,6 +58,10 @@ public interface StandIn {
    * Logs, once per JVM, which program stands in for an image. The entry is a warning if the tag
    * names another major version.
    *
+   * @param product the name of the installed product
+   * @param version the installed version
+   * @param repository the repository of the image
+   * @param tag the tag of the image
    * @return the logged sentence, such as {@code PostgreSQL 15.8 stands in for postgres:16}, which
    *     the program can print as the first line of a task's log
    * @since 0.5.0
