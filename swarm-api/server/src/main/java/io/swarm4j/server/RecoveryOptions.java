@@ -26,7 +26,9 @@ final class RecoveryOptions {
 
   @Option(
       names = "--dry-run",
-      description = "Shows what --force-new-cluster would do, and exits without doing it.")
+      description =
+          "Shows what --force-new-cluster would do, and exits without doing it."
+              + " With --backup or --restore, exits without reading or writing the backup.")
   private boolean dryRun;
 
   @Option(
@@ -71,6 +73,10 @@ final class RecoveryOptions {
     if (unlockKey != null) {
       builder.unlockKey(SecretArgument.read(unlockKey, SecretArgument.UNLOCK_KEY, System.getenv()));
     }
+    if (backup != null && dryRun) {
+      out.println("nothing was changed; remove --dry-run to write the backup " + backup);
+      return null;
+    }
     if (backup != null) {
       out.println(
           "wrote the backup " + backup + "; to restore it: --key " + builder.backup(backup));
@@ -93,6 +99,11 @@ final class RecoveryOptions {
             "…",
             "--restore FILE together with --key; add --restore, or remove --key")
         .orThrow();
+    if (restore != null && dryRun) {
+      out.println(
+          "nothing was checked or changed; remove --dry-run to restore the backup " + restore);
+      return null;
+    }
     if (restore != null) {
       return builder.restore(
           restore, SecretArgument.read(key, SecretArgument.BACKUP_KEY, System.getenv()));
