@@ -256,22 +256,35 @@ final class EngineWatch implements AutoCloseable {
           LOG.info("engine={} is reachable again", engine.address());
         }
         outage = null;
-        backoff = FIRST_BACKOFF;
         changed.signalAll();
       } finally {
         lock.unlock();
       }
       listener.cameIntoReach();
+      resetBackoff();
     } catch (RuntimeException failure) {
       outOfReach(EngineFailures.text(failure));
       lock.lock();
       try {
-        if (stream != null) {
-          stream.close(); // Close the event stream so that a new connection is attempted.
+        Events broken = stream;
+        if (broken != null) {
+          // Ends the stream with the failure, which schedules a new connection. Closing the stream
+          // alone would not call ended().
+          broken.onError(failure);
+          broken.close();
         }
       } finally {
         lock.unlock();
       }
+    }
+  }
+
+  private void resetBackoff() {
+    lock.lock();
+    try {
+      backoff = FIRST_BACKOFF;
+    } finally {
+      lock.unlock();
     }
   }
 
