@@ -346,7 +346,8 @@ public record ServiceSpec(
 
   /**
    * {@return a copy of this spec that publishes a TCP port on every node} An existing TCP ingress
-   * port with the same published number is replaced. By default, no port is published.
+   * port with the same published number is replaced. If {@code published} is 0, only a port with
+   * the same target is replaced. By default, no port is published.
    *
    * @param published the port to which clients connect, or 0 to allocate a free port
    * @param target the port on which the tasks listen
@@ -359,6 +360,7 @@ public record ServiceSpec(
     ports.removeIf(
         port ->
             port.published() == published
+                && (published != 0 || port.target() == target)
                 && port.protocol() == added.protocol()
                 && port.publishMode() == added.publishMode());
     ports.add(added);

@@ -97,4 +97,12 @@ class ServiceSpecChangesTest {
     assertThatThrownBy(() -> WEB.withPort(8080, 0)).hasMessageContaining("target");
     assertThatThrownBy(() -> WEB.withEnv("A=B", "1")).isInstanceOf(InvalidSpecException.class);
   }
+
+  @Test
+  void severalTargetsCanBePublishedOnFreePorts() {
+    ServiceSpec both = WEB.withPort(0, 80).withPort(0, 443);
+
+    assertThat(both.endpoint().ports()).extracting(PortSpec::target).containsExactly(80, 443);
+    assertThat(both.withPort(0, 443)).isEqualTo(both);
+  }
 }
