@@ -130,4 +130,59 @@ class StackOwnershipTest {
     assertThat(stacks.deploy(stack).unchanged()).containsExactly("service web");
     assertThat(stacks.list()).containsOnlyKeys("shop");
   }
+
+  @ParameterizedTest
+  @CsvSource({"secret", "config"})
+  void aNewVersionIsRemovedWithTheRecordThatOwnsTheFormerVersion(String kind) {
+    Records<String> apps = swarm.records("app", Records.Codec.TEXT);
+    apps.put("shop", "1");
+    Stack first = payloadOnly(kind, "one", "a");
+    stacks.deploy(first);
+    swarm.transact(
+        "adopt",
+        tx -> {
+          first.secrets().forEach(spec -> tx.apply(spec).ownedBy(apps, "shop"));
+          first.configs().forEach(spec -> tx.apply(spec).ownedBy(apps, "shop"));
+        });
+    stacks.deploy(payloadOnly(kind, "two", "a"));
+
+    apps.remove("shop");
+
+    assertThat(swarm.view().secrets()).isEmpty();
+    assertThat(swarm.view().configs()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"secret", "config"})
+  void changedLabelsAreStoredWithoutANewVersion(String kind) {
+    stacks.deploy(payloadOnly(kind, "one", "a"));
+
+    assertThat(stacks.deploy(payloadOnly(kind, "one", "b")).updated())
+        .containsExactly(kind + " it");
+
+    List<Map<String, String>> labels =
+        kind.equals("secret")
+            ? swarm.view().secrets().stream().map(each -> each.spec().labels()).toList()
+            : swarm.view().configs().stream().map(each -> each.spec().labels()).toList();
+    assertThat(labels).hasSize(1);
+    assertThat(labels.get(0)).containsEntry("team", "b");
+    assertThat(stacks.deploy(payloadOnly(kind, "one", "b")).updated()).isEmpty();
+  }
+
+  /** Returns a stack that consists of one secret or config with the label {@code team}. */
+  private static Stack payloadOnly(String kind, String content, String team) {
+    Map<String, String> labels = Map.of("team", team);
+    return new Stack(
+        "shop",
+        List.of(),
+        List.of(),
+        kind.equals("secret")
+            ? List.of(SecretSpec.of("it", content).withLabels(labels))
+            : List.of(),
+        kind.equals("config")
+            ? List.of(ConfigSpec.of("it", content).withLabels(labels))
+            : List.of(),
+        List.of(),
+        List.of());
+  }
 }

@@ -197,7 +197,11 @@ final class StackDeployment {
       put(new Secret(ids.secret(), Meta.NEW, spec, 1));
       created.add("secret " + spec.name());
     } else if (!present.spec().data().equals(spec.data())) {
-      news.add(put(new Secret(ids.secret(), Meta.NEW, spec, present.version() + 1)));
+      Meta meta = Meta.NEW.ownedBy(present.meta().owner());
+      news.add(put(new Secret(ids.secret(), meta, spec, present.version() + 1)));
+      updated.add("secret " + spec.name());
+    } else if (!AdmissionRun.wouldBecome(present.spec().withLabels(spec.labels()), present)) {
+      put(present.withSpec(present.spec().withLabels(spec.labels())));
       updated.add("secret " + spec.name());
     } else {
       unchanged.add("secret " + spec.name());
@@ -210,7 +214,11 @@ final class StackDeployment {
       put(new Config(ids.config(), Meta.NEW, spec, 1));
       created.add("config " + spec.name());
     } else if (!present.spec().data().equals(spec.data())) {
-      news.add(put(new Config(ids.config(), Meta.NEW, spec, present.version() + 1)));
+      Meta meta = Meta.NEW.ownedBy(present.meta().owner());
+      news.add(put(new Config(ids.config(), meta, spec, present.version() + 1)));
+      updated.add("config " + spec.name());
+    } else if (!AdmissionRun.wouldBecome(present.spec().withLabels(spec.labels()), present)) {
+      put(present.withSpec(present.spec().withLabels(spec.labels())));
       updated.add("config " + spec.name());
     } else {
       unchanged.add("config " + spec.name());
