@@ -262,11 +262,10 @@ final class DataDirectory implements AutoCloseable {
    */
   @Override
   public void close() {
-    try {
-      if (entries(memory, Set.of()).isEmpty()) {
+    try (lock) {
+      if (!Files.exists(memory) || entries(memory, Set.of()).isEmpty()) {
         OwnedFolders.delete(memory);
       }
-      lock.close();
     } catch (IOException failure) {
       LOG.warn("the folder {} could not be released cleanly", root, failure);
     }
