@@ -41,7 +41,7 @@ final class UdpForwarder implements AutoCloseable {
   private final Upstreams upstreams;
   private final Chance chance;
   private final Map<InetSocketAddress, List<UpstreamSocket>> sockets = new HashMap<>();
-  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private final ArrayDeque<Attempt> queue = new ArrayDeque<>();
   private final Map<Object, Integer> byAsker = new HashMap<>();
   private int underWay;
 
@@ -49,6 +49,14 @@ final class UdpForwarder implements AutoCloseable {
     this.loop = loop;
     this.upstreams = upstreams;
     this.chance = chance;
+  }
+
+  /** The wait for the reply of one upstream server, which is identified by its index. */
+  private record Attempt(Pending pending, int upstream, long deadline) {
+    /** Returns whether the query has been answered or has moved on to another server. */
+    boolean isOver() {
+      return pending.done || pending.upstream != upstream;
+    }
   }
 
   /** A forwarded query that waits for its reply. */
@@ -60,7 +68,6 @@ final class UdpForwarder implements AutoCloseable {
     private final List<InetSocketAddress> servers;
     private int upstream;
     private byte @Nullable [] declined;
-    private long deadline;
     private boolean done;
 
     private Pending(
@@ -161,8 +168,7 @@ final class UdpForwarder implements AutoCloseable {
    * ordered by deadline.
    */
   private void watch(Pending pending) {
-    pending.deadline = loop.ticker().nanoTime() + TIMEOUT.toNanos();
-    queue.add(pending);
+    queue.add(new Attempt(pending, pending.upstream, loop.ticker().nanoTime() + TIMEOUT.toNanos()));
     if (queue.size() == 1) {
       Future<?> unused = loop.schedule(this::expire, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -171,11 +177,14 @@ final class UdpForwarder implements AutoCloseable {
   private void expire() {
     long now = loop.ticker().nanoTime();
     List<Pending> late = new ArrayList<>();
-    while (!queue.isEmpty() && (queue.peek().done || queue.peek().deadline - now <= 0)) {
-      late.add(queue.remove());
+    while (!queue.isEmpty() && (queue.peek().isOver() || queue.peek().deadline() - now <= 0)) {
+      Attempt attempt = queue.remove();
+      if (!attempt.isOver()) {
+        late.add(attempt.pending());
+      }
     }
     if (!queue.isEmpty()) {
-      long wait = Math.max(1_000_000, queue.peek().deadline - now);
+      long wait = Math.max(1_000_000, queue.peek().deadline() - now);
       Future<?> unused = loop.schedule(this::expire, wait, TimeUnit.NANOSECONDS);
     }
     sockets.values().forEach(each -> each.forEach(socket -> socket.forget(late)));
