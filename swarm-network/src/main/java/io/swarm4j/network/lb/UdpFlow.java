@@ -15,6 +15,7 @@ final class UdpFlow implements Watcher {
   private final ProxyLoop loop;
   private final UdpListener listener;
   private final InetSocketAddress client;
+  private final FrontendState frontend;
   private final Target target;
   private final PacketSocket socket;
   private final Watch watch;
@@ -24,18 +25,25 @@ final class UdpFlow implements Watcher {
       ProxyLoop loop,
       UdpListener listener,
       InetSocketAddress client,
+      FrontendState frontend,
       Target target,
       PacketSocket socket) {
     this.loop = loop;
     this.listener = listener;
     this.client = client;
+    this.frontend = frontend;
     this.target = target;
     this.socket = socket;
     this.watch = socket.watch(this);
     this.lastActive = loop.ticker().nanoTime();
   }
 
-  static UdpFlow open(ProxyLoop loop, UdpListener listener, InetSocketAddress client, Target target)
+  static UdpFlow open(
+      ProxyLoop loop,
+      UdpListener listener,
+      InetSocketAddress client,
+      FrontendState frontend,
+      Target target)
       throws IOException {
     Backend backend = target.backend();
     BackendRelays relays = loop.relays();
@@ -46,7 +54,7 @@ final class UdpFlow implements Watcher {
                 new BackendRelays.Choice(
                     client, listener.describe().actual(), backend.id(), backend.address()));
     PacketSocket socket = loop.transport().connectPacket(address);
-    UdpFlow flow = new UdpFlow(loop, listener, client, target, socket);
+    UdpFlow flow = new UdpFlow(loop, listener, client, frontend, target, socket);
     try {
       flow.watch.begin(loop, Watch.READ);
       return flow;
@@ -58,6 +66,11 @@ final class UdpFlow implements Watcher {
 
   InetSocketAddress client() {
     return client;
+  }
+
+  /** Returns the frontend that opened this flow. The listener may serve another frontend by now. */
+  FrontendState frontend() {
+    return frontend;
   }
 
   Target target() {

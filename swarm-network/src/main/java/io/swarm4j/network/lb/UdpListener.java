@@ -184,7 +184,7 @@ final class UdpListener implements BoundSocket, Watcher {
       end(flows.values().iterator().next());
     }
     try {
-      UdpFlow flow = UdpFlow.open(loop, this, client, target);
+      UdpFlow flow = UdpFlow.open(loop, this, client, now, target);
       flows.put(client, flow);
       now.opened();
       loop.counters().accepted.increment();
@@ -203,7 +203,7 @@ final class UdpListener implements BoundSocket, Watcher {
     if (flows.remove(flow.client(), flow)) {
       flow.close();
       flow.target().state().closed();
-      frontend.closed();
+      flow.frontend().closed();
     }
   }
 

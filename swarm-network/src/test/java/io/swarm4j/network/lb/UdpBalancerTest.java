@@ -144,4 +144,27 @@ class UdpBalancerTest {
     assertThat(BalancerFixture.whoAnswers(address)).isEqualTo("t");
     assertThat(ask(client(), address, "x")).isEqualTo("b:x");
   }
+
+  @Test
+  void aFlowIsCountedByTheFrontendThatOpenedIt() throws Exception {
+    InetSocketAddress address = open();
+    fixture.apply(udp("first", address, echo("a")));
+    DatagramSocket client = client();
+    assertThat(ask(client, address, "1")).isEqualTo("a:1");
+
+    fixture.apply(udp("successor", address, echo("b")));
+
+    assertThat(ask(client, address, "2")).isEqualTo("b:2");
+    assertThat(fixture.balancer().stats().frontends().get("successor").active()).isEqualTo(1);
+  }
+
+  private static Frontend udp(String id, InetSocketAddress address, Backend backend) {
+    return new Frontend(
+        id,
+        List.of(address),
+        Protocol.UDP,
+        Algorithm.ROUND_ROBIN,
+        ProxyProtocol.NONE,
+        List.of(backend));
+  }
 }
