@@ -423,7 +423,7 @@ public record ClusterSpec(
         .that(replicaLimit >= 1, "replicaLimit", replicaLimit, "1 or more")
         .that(specHistoryLimit >= 1, "specHistoryLimit", specHistoryLimit, "1 or more")
         .that(
-            heartbeatPeriod.compareTo(MIN_HEARTBEAT) >= 0,
+            heartbeatPeriod != null && heartbeatPeriod.compareTo(MIN_HEARTBEAT) >= 0,
             "heartbeatPeriod",
             heartbeatPeriod,
             "at least 10ms")
@@ -436,7 +436,7 @@ public record ClusterSpec(
             historyBytes,
             "from " + MIN_HISTORY_BYTES + " to " + MAX_HISTORY_BYTES)
         .that(
-            certificateExpiry.compareTo(Duration.ofHours(1)) >= 0,
+            certificateExpiry != null && certificateExpiry.compareTo(Duration.ofHours(1)) >= 0,
             "certificateExpiry",
             certificateExpiry,
             "at least 1h0m0s")

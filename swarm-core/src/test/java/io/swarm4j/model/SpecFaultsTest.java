@@ -190,4 +190,16 @@ class SpecFaultsTest {
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageStartingWith("2 errors: ServiceSpec.task is missing (expected: ");
   }
+
+  @Test
+  void missingDurationsOfAClusterAreReportedAsFaults() {
+    assertThatThrownBy(
+            () ->
+                ClusterSpecBuilder.builder(ClusterSpec.DEFAULT)
+                    .heartbeatPeriod(null)
+                    .certificateExpiry(null)
+                    .build())
+        .isInstanceOf(InvalidSpecException.class)
+        .hasMessageContainingAll("ClusterSpec.heartbeatPeriod", "ClusterSpec.certificateExpiry");
+  }
 }
