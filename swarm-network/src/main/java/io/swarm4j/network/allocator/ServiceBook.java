@@ -6,6 +6,7 @@ import io.swarm4j.model.EndpointSpec.EndpointMode;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * of their tasks.
  */
 final class ServiceBook {
+  private static final Pattern PORT_OF_ADDRESS = Pattern.compile(":([0-9]{1,5})$");
+
   private final PortAllocator ports;
   private final Map<ServiceId, List<VirtualIp>> virtualIps = new HashMap<>();
   private final Map<ServiceId, List<VirtualIp>> reservations = new HashMap<>();
@@ -138,6 +143,13 @@ final class ServiceBook {
     for (Node node : state.nodes()) {
       for (int port : node.description().reservedPorts()) {
         all.add(new PortKey(PortSpec.Protocol.TCP, port));
+      }
+      NodeDescription.Relay relay = node.description().relay();
+      if (relay != null) {
+        Matcher port = PORT_OF_ADDRESS.matcher(relay.address());
+        if (port.find()) {
+          all.add(new PortKey(PortSpec.Protocol.TCP, Integer.parseInt(port.group(1))));
+        }
       }
     }
     return all;

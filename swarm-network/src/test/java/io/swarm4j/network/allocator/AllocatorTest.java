@@ -17,6 +17,7 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
@@ -628,5 +629,16 @@ class AllocatorTest {
         .extracting(Attachment::network)
         .containsExactly(ingress.id());
     assertThat(kernel.defects()).isEmpty();
+  }
+
+  @Test
+  void thePortOfANodesRelayIsNotChosenForAService() {
+    Node node = swarm.node("w1", "192.0.2.1");
+    NodeDescription.Relay relay = new NodeDescription.Relay("192.0.2.1:30000", "machine");
+    swarm.run(tx -> tx.put(node.with().description(node.description().withRelay(relay)).build()));
+
+    Service service = swarm.service(publishing(spec("web"), PortSpec.ingress(0, 80)));
+
+    assertThat(service.endpoint().ports()).containsExactly(PortSpec.ingress(30_001, 80));
   }
 }
