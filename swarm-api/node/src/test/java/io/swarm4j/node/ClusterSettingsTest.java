@@ -26,7 +26,7 @@ class ClusterSettingsTest {
       value = {
         "a b|[a:2377, b:2377]|2 members lose their quorum",
         "a b A:2377|a:2377|each value once",
-        "a:2377 a:2378 b|a:2377 and a:2378|the port after its own",
+        "a:2377 a:2378 b|a:2377 and a:2378|the two ports after its own",
         "a:0 b c|a:0|the other members can reach",
         "0.0.0.0 b c|0.0.0.0|the other members can reach",
         "a,b,c|a,b,c|one member",

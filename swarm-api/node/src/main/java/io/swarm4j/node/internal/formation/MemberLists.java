@@ -34,7 +34,7 @@ public final class MemberLists {
           !parsed.contains(next),
           "members",
           each + " and " + next,
-          "ports that are further apart, because a member also listens on the port after its own");
+          "ports that are further apart, because a member also listens on the two ports after its own");
     }
     check.orThrow();
     return MemberList.of(parsed.stream().map(HostPort::toString).toList());
