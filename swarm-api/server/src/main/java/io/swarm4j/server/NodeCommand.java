@@ -324,7 +324,7 @@ public class NodeCommand implements Callable<Integer> {
     if (members != null) {
       members.accept(builder);
     }
-    secrets.applyTo(builder);
+    secrets.applyTo(builder, out);
     remote.applyTo(builder);
     monitor.applyTo(builder);
     if (clusterId != null) {

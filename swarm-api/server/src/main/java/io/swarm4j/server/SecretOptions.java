@@ -1,6 +1,7 @@
 package io.swarm4j.server;
 
 import io.swarm4j.node.SwarmNodeBuilder;
+import java.io.PrintStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,7 +25,12 @@ final class SecretOptions {
               + " variable SWARM_FORMER_SECRET.")
   private @Nullable String accepted;
 
-  void applyTo(SwarmNodeBuilder builder) {
+  void applyTo(SwarmNodeBuilder builder, PrintStream out) {
+    if (secret == null && accepted != null) {
+      out.println(
+          "warning: --former-secret has no effect without --cluster-secret; add --cluster-secret,"
+              + " or remove --former-secret");
+    }
     if (secret != null) {
       builder.secret(
           SecretArgument.read(secret, SecretArgument.CLUSTER_SECRET, System.getenv()),
