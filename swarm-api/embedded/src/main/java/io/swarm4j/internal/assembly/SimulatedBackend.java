@@ -143,7 +143,7 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
 
   @Override
   public void close(Host facade, Duration limit) {
-    facade.watches().close();
+    facade.release();
     cluster.close();
     watchLoop.close();
   }
