@@ -357,7 +357,7 @@ class FailedUpdatesTest extends Payroll {
     sim.pass(Duration.ofSeconds(1));
 
     assertThat(status().state()).isEqualTo(State.PAUSED);
-    assertThat(status().message()).isEqualTo("update paused due to no progress for PT2M");
+    assertThat(status().message()).isEqualTo("update paused due to no progress for 2m");
   }
 
   @Test
@@ -371,7 +371,7 @@ class FailedUpdatesTest extends Payroll {
     services.update("pay", spec -> spec.withUpdate(limited));
     sim.pass(Duration.ofMinutes(2));
 
-    assertThat(status().message()).isEqualTo("update paused due to no progress for PT2M");
+    assertThat(status().message()).isEqualTo("update paused due to no progress for 2m");
   }
 
   @Test

@@ -195,7 +195,7 @@ class UpdatesOnNodesTest extends Payroll {
     assertThat(status().state()).isEqualTo(State.ROLLBACK_COMPLETED);
     assertThat(services.get("pay").rollouts())
         .extracting(RolloutRecord::cause)
-        .contains("update rolled back due to no progress for PT2M");
+        .contains("update rolled back due to no progress for 2m");
     assertThat(sim.running("pay")).isEqualTo(before);
   }
 

@@ -279,7 +279,7 @@ class JobTest {
 
     assertThat(swarm.running(id)).isEmpty();
     assertThat(states(id)).containsExactly(JobRun.State.TIMED_OUT);
-    assertThat(runs(id).get(0).message()).contains("PT10M");
+    assertThat(runs(id).get(0).message()).endsWith("deadline of 10m");
   }
 
   @Test
