@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Proxies a client's connection to another server, beginning with the current request. The bytes
@@ -93,7 +94,7 @@ final class Relay {
     return "the container engine at "
         + peer.address()
         + " is unreachable ("
-        + cause.getMessage()
+        + Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName())
         + "); check that the engine is running";
   }
 }
