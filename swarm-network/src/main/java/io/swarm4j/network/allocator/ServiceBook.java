@@ -7,6 +7,7 @@ import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -248,7 +249,7 @@ final class ServiceBook {
             + wish.network()
             + ", or is reserved for the network itself; choose another address"
         : "is held by "
-            + (holder instanceof TaskId ? "task " : "service ")
+            + (holder instanceof TaskId ? "task " : holder instanceof NodeId ? "node " : "service ")
             + holder
             + "; choose another address, or wait until this address is free";
   }

@@ -641,4 +641,17 @@ class AllocatorTest {
 
     assertThat(service.endpoint().ports()).containsExactly(PortSpec.ingress(30_001, 80));
   }
+
+  @Test
+  void aNodeThatHoldsARequestedAddressIsCalledANode() {
+    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+    swarm.overlay("x", "10.0.9.0/24");
+    Node node = swarm.node("w1", "192.0.2.1");
+    swarm.start(swarm.task(swarm.service(spec("web", "x")), 1));
+    Ip held = swarm.view().node(node.id()).attachments().get(0).address();
+
+    Task task = swarm.task(swarm.service(fixed("db", "x", held.toString())), 1);
+
+    assertThat(reason(task)).contains("is held by node " + node.id());
+  }
 }
