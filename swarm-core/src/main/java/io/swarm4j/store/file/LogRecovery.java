@@ -258,8 +258,9 @@ final class LogRecovery {
     return new CorruptDataException(
         String.format(
             Locale.ROOT,
-            "%s. Restore the directory from a backup, or open it with OpenOptions.salvage(true):"
-                + " that keeps the log up to record %d and moves damaged files aside",
+            "%s. Restore the directory from a backup. A program that opens the log itself can"
+                + " instead use OpenOptions.salvage(true), which"
+                + " keeps the log up to record %d and moves damaged files aside",
             damage.getMessage(),
             lastIndex),
         damage);

@@ -176,6 +176,7 @@ class DamageTest {
               .hasMessageContaining(segment)
               .hasMessageContaining("at byte")
               .hasMessageContaining("backup")
+              .hasMessageContaining("A program that opens the log itself")
               .hasMessageContaining("salvage(true)");
           assertThat(written.subList(0, replayed.records().size())).isEqualTo(replayed.records());
         }
