@@ -526,7 +526,7 @@ final class ProcessContainer extends SteppedContainer {
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     Launch plan = launch;
     if (plan == null || !isRunning()) {
-      return CompletableFuture.failedFuture(refusal("it does not run"));
+      return CompletableFuture.failedFuture(refusal("task " + context.name() + " does not run"));
     }
     boolean known = openedPorts.contains(port) || awaitedPorts().contains(port);
     return work.call(() -> TaskConnection.openShared(plan.own(port), port, known, streams, work));

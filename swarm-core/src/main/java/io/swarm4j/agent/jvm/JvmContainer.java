@@ -534,7 +534,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     LiveTask task = live;
     if (task == null || !isRunning()) {
-      return CompletableFuture.failedFuture(refusal("it does not run"));
+      return CompletableFuture.failedFuture(refusal("task " + context.name() + " does not run"));
     }
     boolean known = task.ports().contains(port) || declaredPorts(prepared()).contains(port);
     return work.call(

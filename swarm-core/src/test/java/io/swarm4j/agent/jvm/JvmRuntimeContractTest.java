@@ -1,5 +1,7 @@
 package io.swarm4j.agent.jvm;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.Runtime;
@@ -8,7 +10,9 @@ import io.swarm4j.testing.RuntimeContract;
 import io.swarm4j.testing.TestProgram;
 import io.swarm4j.time.Time;
 import java.io.BufferedReader;
+import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 /** Runs the runtime contract tests against the in-JVM runtime. */
 class JvmRuntimeContractTest extends RuntimeContract {
@@ -136,5 +141,14 @@ class JvmRuntimeContractTest extends RuntimeContract {
         .write(
             ("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  @Test
+  void aConnectionToATaskThatDoesNotRunFailsWithTheNameOfTheTask() {
+    OutputStream ignored = OutputStream.nullOutputStream();
+    ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), ignored, ignored);
+
+    assertThatThrownBy(() -> await(create(TestProgram.SERVER, "80").connect(80, streams)))
+        .hasMessageFindingMatch("task \\S+ does not run");
   }
 }
