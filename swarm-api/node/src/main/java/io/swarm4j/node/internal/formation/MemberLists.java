@@ -60,7 +60,7 @@ public final class MemberLists {
             parsed.port() != 0 && !parsed.host().matches("0\\.0\\.0\\.0|::|.*[,/*].*"),
             "members",
             text,
-            "the address of one member, at which the others reach it, such as 10.0.0.7:2377")
+            "the address of one member that the other members can reach, such as 10.0.0.7:2377")
         .orThrow();
     return parsed;
   }
